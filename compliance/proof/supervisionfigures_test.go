@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -74,4 +75,23 @@ func TestSupervisionReportShowsTheOptionsOfPolicies(t *testing.T) {
 		d.record(olivia, &event.ContentPolicySet{Policy: "Tickers", Info: info})
 	}
 	d.report(allTime, "everywhere\n", "everywhere, with exact case\n", "everywhere, with operators\n")
+}
+
+func TestSupervisionReportCountsFiles(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	upload := func(by event.Principal, outcome event.FileOutcome) {
+		d.must(by, &chat.UploadFile{Room: notes, Size: 1, SHA256: make([]byte, 32),
+			Screening: chatcmd.UploadScreening{Reader: 1, Outcome: outcome}})
+	}
+	upload(ravi, event.FileScan)
+	upload(ravi, event.FileScan)
+	upload(ravi, "")
+	upload(olivia, event.FilePassword) // she is not supervised
+	d.report(allTime, "The contents of files are never matched") // as parley-verify 0.6 expects
+	info := event.ContentPolicyInfo{
+		Action: event.ActionFlag, Terms: list("ALL"), Files: true, Unreadable: event.UnreadableFlag,
+	}
+	d.record(olivia, &event.ContentPolicySet{Policy: "Tickers", Info: info})
+	d.report(allTime, "with the contents of files, flag for unreadable files\n", "scan: 2\n", "password: 0\n",
+		"waiting: 1\n", "read and counted correctly")
 }

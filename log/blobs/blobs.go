@@ -185,6 +185,9 @@ func (w *Writer) Sum() Sum { return Sum(w.hash.Sum(nil)) }
 // Reader reads what was written so far.
 func (w *Writer) Reader() *io.SectionReader { return io.NewSectionReader(w.file, 0, int64(w.size)) }
 
+// Open opens the bytes so far, only for reading.
+func (w *Writer) Open() (*os.File, error) { return os.Open(w.file.Name()) }
+
 // Commit makes the content durable under its sum.
 func (w *Writer) Commit() (Sum, error) {
 	sum := w.Sum()

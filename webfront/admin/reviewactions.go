@@ -70,7 +70,15 @@ func (a *API) hideItem(w http.ResponseWriter, r *http.Request, o chat.Origin, it
 	if !exists || item.MessageID == 0 {
 		return chat.Refuse(chat.CodeConflict, "item %s is no posted message, so there is nothing to hide", item.Item)
 	}
-	return a.hideMessages(w, r, a.newRemoval(state, room, o), core.Selection{IDs: []uint64{item.MessageID}})
+	review, err := a.core.ReviewFor(r)
+	if err != nil {
+		return err
+	}
+	ids, err := review.MessagesToHide(r.Context(), item)
+	if err != nil {
+		return err
+	}
+	return a.hideMessages(w, r, a.newRemoval(state, room, o), core.Selection{IDs: ids})
 }
 
 func (a *API) holdItem(w http.ResponseWriter, r *http.Request, o chat.Origin, item *desk.ItemInContext) error {

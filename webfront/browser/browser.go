@@ -12,6 +12,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"os"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -26,6 +27,8 @@ import (
 	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
+	"parley/internal/text/filetext"
+	"parley/internal/views/policycache"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -81,6 +84,9 @@ type Config struct {
 	// CreateAccounts creates an account for a user of the pool's domain who signs in through the provider and has none.
 	CreateAccounts bool
 	Files          *files.Service // nil: users cannot share files
+	// ReadFile reads an upload that a content policy could block; nil: such uploads are refused.
+	ReadFile func(ctx context.Context, content *os.File, extension string, urgent bool) (filetext.Result, error)
+	Policies *policycache.Cache // the compiled content policies; nil: each upload compiles those that it needs
 	// Mentions visits the messages that mention a user, up to Pool.State at least; nil: none are known.
 	Mentions func(user event.Principal, visit func(event.RoomID, uint64) bool) error
 	// Spans is mentions.Mentions.Spans, which knows the accounts of the past. nil: the room state is asked.

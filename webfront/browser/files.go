@@ -119,16 +119,10 @@ func (c *call) upload() error {
 		}
 		return err
 	}
-	done, err := fs.Finish(c.r.Context(), k, name)
+	done, out, err := c.finishUpload(k, name, id)
 	if err != nil {
 		return err
 	}
-	out, err := c.do(&chat.UploadFile{Room: room.ID, Size: size, SHA256: done.Sum[:], Type: done.Kind.Type, Extension: chat.FileExtension(name),
-		Width: done.Kind.Width, Height: done.Kind.Height, Scanner: done.Scanner}, id)
-	if err != nil {
-		return err
-	}
-	fs.Forget(k)
 	if out.Result.Duplicate { // another request with the key was faster
 		if err := fs.Is(c.r.Context(), out.Result.File, done.Sum); err != nil {
 			return err

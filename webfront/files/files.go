@@ -129,6 +129,8 @@ type upload struct {
 	size uint64
 	used time.Time // guarded by the service's lock
 
+	checked *Content // set once the file has passed the virus scan
+
 	have atomic.Uint64 // what Append has returned last; it is read while a slow piece holds the lock
 }
 
@@ -220,42 +222,91 @@ func (s *Service) upload(k Key, size uint64) (*upload, error) {
 	return u, nil
 }
 
-// Finish checks a file that is complete, and stores it on a majority of the voters or in the bucket. name is that of the file. It can be
-// repeated until Forget.
-func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, error) {
+// complete returns an upload that has all its bytes, and holds its lock.
+func (s *Service) complete(k Key) (*upload, error) {
 	s.mu.Lock()
 	u := s.uploads[k]
 	s.mu.Unlock()
 	if u == nil {
-		return Content{}, errEnded
+		return nil, errEnded
 	}
 	u.mu.Lock()
-	defer u.mu.Unlock()
 	if u.done == nil && (u.w == nil || u.w.Size() < u.size) { // another request has ended it, and may have begun it again
-		return Content{}, errEnded
+		u.mu.Unlock()
+		return nil, errEnded
+	}
+	return u, nil
+}
+
+// Check is the first half of Finish: it checks the type of a file and scans it, but does not store it.
+func (s *Service) Check(ctx context.Context, k Key, name string) (Content, error) {
+	u, err := s.complete(k)
+	if err != nil {
+		return Content{}, err
+	}
+	defer u.mu.Unlock()
+	return s.check(ctx, k, u, name)
+}
+
+func (s *Service) check(ctx context.Context, k Key, u *upload, name string) (c Content, err error) {
+	if u.checked != nil {
+		c = *u.checked
+	} else {
+		c = Content{Sum: u.w.Sum(), Size: u.size, Kind: KindOf(u.w.Reader())}
+	}
+	if err := s.allowed(name, c.Kind); err != nil { // a repetition may have another name
+		s.forget(k, u)
+		return c, err
+	}
+	if u.checked != nil {
+		return c, nil
+	}
+	if c.Scanner, err = s.scan(ctx, u.w.Reader()); err != nil {
+		if !errors.Is(err, chat.ErrUnavailable) {
+			s.forget(k, u)
+		}
+		return c, err
+	}
+	u.checked = &c
+	return c, nil
+}
+
+// OpenUpload opens a file that is complete, and may not be stored yet, only for reading.
+func (s *Service) OpenUpload(k Key) (*os.File, error) {
+	u, err := s.complete(k)
+	if err != nil {
+		return nil, err
+	}
+	defer u.mu.Unlock()
+	if u.done == nil {
+		return u.w.Open()
+	}
+	content, err := s.cfg.Store.Open(u.done.Sum)
+	if errors.Is(err, fs.ErrNotExist) { // it has waited so long that it was deleted here
+		s.forget(k, u)
+		return nil, errEnded
+	}
+	return content, err
+}
+
+// Finish checks a file that is complete, and stores it on a majority of the voters or in the bucket. name is that of the file. It can be
+// repeated until Forget.
+func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, error) {
+	u, err := s.complete(k)
+	if err != nil {
+		return Content{}, err
+	}
+	defer u.mu.Unlock()
+	c, err := s.check(ctx, k, u, name)
+	if err != nil {
+		return c, err
 	}
 	if u.done == nil {
-		c := Content{Size: u.size, Kind: KindOf(u.w.Reader())}
-		if err := s.allowed(name, c.Kind); err != nil {
-			s.forget(k, u)
-			return c, err
-		}
-		var err error
-		if c.Scanner, err = s.scan(ctx, u.w.Reader()); err != nil {
-			if !errors.Is(err, chat.ErrUnavailable) {
-				s.forget(k, u)
-			}
-			return c, err
-		}
-		if c.Sum, err = u.w.Commit(); err != nil {
+		if _, err := u.w.Commit(); err != nil {
 			s.forget(k, u)
 			return c, err
 		}
 		u.w, u.done = nil, &c
-	}
-	if err := s.allowed(name, u.done.Kind); err != nil { // a repetition may have another name
-		s.forget(k, u)
-		return *u.done, err
 	}
 	if time.Since(u.safe) < fresh/2 {
 		return *u.done, nil

@@ -3,6 +3,7 @@ package ediscovery
 import (
 	"context"
 	"encoding/csv"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -106,6 +107,8 @@ type SupervisionProof struct {
 	Violations  int                 `json:"violations"` // items whose latest verdict is a violation
 	Size        int64               `json:"tree_size"`
 	Report      string              `json:"report"`
+	// Files counts the uploads of the supervised people by how much of them was read.
+	Files map[event.FileOutcome]int `json:"files,omitempty"`
 	handover.Checked
 
 	VerdictCover bool `json:"-"` // it needs parley-verify 0.6
@@ -134,10 +137,22 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
 			VerdictCover: hasVerdictCover(zip),
 		}
+		if written.Files, err = vouchedFiles(zip); err != nil {
+			return err
+		}
 		written.Violations, err = countViolations(zip)
 		return err
 	})
 	return written, err
+}
+
+func vouchedFiles(zip fs.FS) (map[event.FileOutcome]int, error) {
+	var vouched struct{ Files map[event.FileOutcome]int }
+	content, err := fs.ReadFile(zip, "vouched")
+	if err == nil {
+		err = json.Unmarshal(content, &vouched)
+	}
+	return vouched.Files, err
 }
 
 // countViolations reads items.csv, which reports for the verifier of release 0.5 have too.

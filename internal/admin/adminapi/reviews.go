@@ -64,14 +64,24 @@ type ReviewDetails struct {
 	Matches     []ReviewMatch `json:"matches"`
 	Report      *ReviewReport `json:"report,omitempty"`
 
+	File *ReviewFile `json:"file,omitempty" doc:"whose contents are under review; not if its upload was blocked"`
+	Unread event.FileOutcome `json:"unread,omitempty" doc:"why a file was not read completely, if a policy objects"`
+
 	MayHide       bool   `json:"may_hide,omitempty" doc:"the caller can hide the message from users"`
 	MayHold       bool   `json:"may_hold,omitempty" doc:"the caller can put the text under a legal hold"`
 	ActionWarning string `json:"action_warning,omitempty" doc:"how these actions can reveal a reporter"`
 }
 
+// ReviewFile is the file of an item.
+type ReviewFile struct {
+	ID event.FileID `json:"id"`
+	Name string `json:"name" doc:"its id and extension, if no message has it"`
+	Size uint64 `json:"size"`
+}
+
 // ReviewText is one text of an item, cut where matches begin and end.
 type ReviewText struct {
-	Field string     `json:"field" doc:"text, title, file or more, as in a message of a conversation"`
+	Field string     `json:"field" doc:"text, title, file or more, as in a message; or passage, from a file"`
 	Parts []TextPart `json:"parts" doc:"together they are the text"`
 }
 
@@ -84,7 +94,7 @@ type TextPart struct {
 // ReviewMatch names a term that occurs in an item.
 type ReviewMatch struct {
 	Policy string `json:"policy"`
-	Term   string `json:"term"`
+	Term   string `json:"term" doc:"empty: the policy objects to an unreadable file"`
 }
 
 // ReviewReport says who has reported a message, and why. Only uninvolved compliance officers get it.

@@ -17,6 +17,9 @@ type RemoveContentPolicy struct {
 	Name string `wire:"1"`
 }
 
+// WrittenFile is event.ContentMatched.Written for the contents of a file.
+const WrittenFile = "file"
+
 // FileMatches is what the content policies find in the text of a file. The sender of a command finds that out, because
 // it takes too long for the leader's queue.
 type FileMatches struct {

@@ -22,6 +22,7 @@ type Review struct {
 	accountNames nameSet                           // nil until a note needs them
 	names        teller                            // remembers the names of removed rooms
 	exceptions   map[event.Offset]policyExceptions // by the revision of their content policy
+	flaggedFiles map[event.ReviewItem]*flaggedFile
 }
 
 // Queues returns the reviewer's queues, ascending.
@@ -80,7 +81,12 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 	if len(out.Verdicts) > 0 {
 		out.Note = out.Verdicts[len(out.Verdicts)-1].ShownNote()
 	}
-	out.Actions, err = r.actionsOn(ctx, item)
+	file, err := r.fileOf(ctx, item)
+	if err != nil {
+		return out, err
+	}
+	out.MessageID = file.messageOr(item).MessageID
+	out.Actions, err = r.actionsOn(ctx, file.messageOr(item))
 	out.ActionSummary = kindsOfActions(out.Actions)
 	return out, err
 }

@@ -23,6 +23,7 @@ type ItemInContext struct {
 	id      event.ReviewItem
 	author  event.Principal // the address at that time
 	written event.Period    // from the first version to the last
+	file *flaggedFile // nil unless the item is about the contents of a stored file
 }
 
 // HoldInfo returns a legal hold that keeps all versions of the text: one on all that its author wrote on these days.
@@ -47,7 +48,10 @@ func (r *Review) InContext(ctx context.Context, id event.ReviewItem, eachSide in
 	if out.ReviewItem, err = r.summary(ctx, item); err != nil {
 		return out, err
 	}
-	if out.Surroundings, err = r.surroundingsOf(ctx, item, eachSide); err != nil {
+	if out.file, err = r.fileOf(ctx, item); err != nil {
+		return out, err
+	}
+	if out.Surroundings, err = r.surroundingsOf(ctx, out.file.messageOr(item), eachSide); err != nil {
 		return out, err
 	}
 	if !r.Roles.May(roles.MessageRead) {
@@ -61,7 +65,11 @@ func (r *Review) InContext(ctx context.Context, id event.ReviewItem, eachSide in
 	if err := r.addTexts(&out, item); err != nil {
 		return out, err
 	}
-	err = r.offerActions(&out, item)
+	err = r.offerActions(&out, out.file.messageOr(item))
+	if out.file != nil && !out.Erased { // a hold must keep the upload, its text and its message
+		out.File, out.author = &out.file.ReviewFile, out.file.upload.By
+		out.written = event.Period{Since: out.file.upload.At, Until: max(out.written.Until, item.WrittenAt)}
+	}
 	return out, err
 }
 

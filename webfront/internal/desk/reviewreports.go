@@ -67,8 +67,11 @@ func (i *ItemInContext) HideFileIDs() {
 	}
 }
 
-// File finds a file of the context by its id or position.
-func (i *ItemInContext) File(id event.FileID) (SharedFile, bool) {
+// FindFile finds the file of the item, or a file of the context by its id or position.
+func (i *ItemInContext) FindFile(id event.FileID) (SharedFile, bool) {
+	if i.File != nil && i.File.ID == id {
+		return SharedFile(*i.File), true
+	}
 	for position, file := range i.files() {
 		if file.ID == id || position == id {
 			return *file, true

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/lexicon"
 	"parley/internal/views/reviews"
 	"parley/log/event"
@@ -38,7 +39,10 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 			add("more", stored)
 		}
 	}
-	if item.MessageID == 0 {
+	out.Unread = match.Unread
+	if match.Written == chatcmd.WrittenFile {
+		add("passage", match.Text)
+	} else if item.MessageID == 0 {
 		addAsRead(match.Text, r.AsRead(match.Text, item.Author, item.Match, item.WrittenAt))
 	} else if version := out.versionAt(item.Text); version != nil && !version.ByAdmin {
 		add("title", version.Title)
@@ -53,7 +57,7 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 	for i, matches := range matchesByText(texts, reading, lexicons) {
 		out.Texts[i].Parts = highlight(texts[i], matches)
 	}
-	out.Erased = len(out.Texts) == 0
+	out.Erased = len(out.Texts) == 0 && (match.Unread == "" || len(match.Matches) == 0)
 	if out.Erased { // the terms are a part of the text
 		return nil
 	}
@@ -75,7 +79,9 @@ func hasOtherTerms(text, other string, lexicons []*lexicon.Lexicon) bool {
 func (r *Review) lexiconsOf(matches []event.PolicyMatch) ([]*lexicon.Lexicon, error) {
 	terms := map[event.Offset][]string{}
 	for _, match := range matches {
-		terms[match.Revision] = append(terms[match.Revision], match.Term)
+		if match.Term != "" { // otherwise the policy has objected to an unreadable file
+			terms[match.Revision] = append(terms[match.Revision], match.Term)
+		}
 	}
 	var lexicons []*lexicon.Lexicon
 	for revision, matched := range terms {

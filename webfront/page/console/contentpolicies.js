@@ -17,6 +17,8 @@ import { at, get, may, Problem, self, send, sentence, warningOf } from "./reques
  * @property {string[]} [terms]
  * @property {boolean} operators
  * @property {boolean} exact_case
+ * @property {boolean} files
+ * @property {"allow" | "flag" | "block"} unreadable
  * @property {string[]} users
  * @property {string[]} categories
  * @property {string} notice
@@ -52,6 +54,7 @@ const actionBadges = { flag: ["Flag", ""], warn: ["Warn", "warn"], block: ["Bloc
 const columns = [
   { title: "Policy", cell: (policy) => link(policy.name, [path, "policy", policy.name]) },
   { title: "Action", cell: (/** @type {Policy} */ policy) => badge(...actionBadges[policy.action]) },
+  { title: "Files", cell: (policy) => (policy.files ? "Checked" : "Not checked") },
   { title: "People", cell: (policy) => policy.users.map(plain).join(", ") || "Everyone" },
   { title: "Categories", cell: (policy) => policy.categories.join(", ") || "All" },
   { title: "Terms", cell: (policy) => number(policy.term_count), number: true },
@@ -122,6 +125,18 @@ const fields = () => [
     placeholder: "Such as: windows-1252",
     help: "Only for a file that is neither UTF-8 nor UTF-16.",
   },
+  { name: "files", label: "Check files", kind: "switch", help: "Also look for the terms in uploaded files." },
+  {
+    name: "unreadable",
+    label: "Unreadable files",
+    kind: "choice",
+    choices: [
+      ["allow", "Allow"],
+      ["flag", "Flag: tell only the reviewers"],
+      ["block", "Block: refuse the upload"],
+    ],
+    help: "Only with “Check files”: pictures, scans, archives, files with a password, and partly read files.",
+  },
   { name: "user", label: "People", kind: "list", suggest: "members", help: "Users or groups. Empty: everyone." },
   { name: "category", label: "Categories", kind: "list", suggest: "categories", help: "Empty: everywhere." },
 ];
@@ -152,6 +167,9 @@ async function termsOf({ terms = "", terms_file: file, encoding }) {
   }
   return { terms: terms.split("\n") }; // with the empty lines, so that a refusal has the right line numbers
 }
+
+/** @param {Record<string, any>} values of the form @returns the part of a request that is about files */
+const fileOptions = ({ files = false, unreadable }) => (files ? { files, unreadable } : { files });
 
 /** @param {HTMLTextAreaElement} area @param {number} line from 1 */
 function selectLine(area, line) {
@@ -208,7 +226,8 @@ function showPolicy({ main, signal }, policy) {
   const submitWith = (/** @type {Request} */ request) => async (/** @type {Record<string, any>} */ values) => {
     const { action, notice = "", user = [], category = [], operators = false, exact_case = false } = values;
     const base = policy ? { revision: policy.revision } : { create: true };
-    const body = { ...base, action, notice, user, category, operators, exact_case, ...(await termsOf(values)) };
+    const options = { operators, exact_case, ...fileOptions(values) };
+    const body = { ...base, action, notice, user, category, ...options, ...(await termsOf(values)) };
     try {
       await request(policy?.name ?? values.name, body);
     } catch (error) {
@@ -230,7 +249,7 @@ function showPolicy({ main, signal }, policy) {
     fields: policy ? fields() : [nameField, ...fields()],
     values: policy
       ? { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories }
-      : { operators: self.hasFormat06 },
+      : { operators: self.hasFormat06, files: self.hasFormat07, unreadable: "allow" },
     label: "Content policy",
     submit: policy ? "Save" : "Create",
     run: submitWith(save),

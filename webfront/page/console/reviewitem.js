@@ -20,6 +20,7 @@ import { verdictBadge } from "./verdicts.js";
  *   EarlierVerdict
  * @typedef {Item & {written: string, texts: Text[], erased?: boolean, room_removed?: boolean, report?: Report,
  *   matches: {policy: string, term: string}[], verdicts: EarlierVerdict[], conversation: Said[], thread: Said[],
+ *   file?: {id: string, name: string}, unread?: string,
  *   may_hide?: boolean, may_hold?: boolean, action_warning?: string}} Details an item with its context
  *
  * @typedef {object} Display what a reviewer looks at
@@ -49,7 +50,17 @@ const reasons = {
 };
 
 /** @type {Record<string, string>} */
-const fieldNames = { title: "Title", file: "File", more: "Also in it" };
+const fieldNames = { title: "Title", file: "File", more: "Also in it", passage: "In the file" };
+
+/** @type {Record<string, string>} */
+const unreadReasons = {
+  partly_read: "Only a part of the file could be read.",
+  scan: "The file has pictures, but no text.",
+  password: "The file has a password.",
+  other_type: "Files of this type cannot be read.",
+  failed: "Reading the file has failed.",
+  waiting: "The reading of files was turned off.",
+};
 
 /** @param {Item} item @returns why it is in the queue, and whether it is late */
 export const itemBadges = (item) => [
@@ -69,8 +80,23 @@ function textsOf(item) {
     const label = fieldNames[text.field] ? [badge(fieldNames[text.field]), " "] : [];
     return el("p", { class: "written" }, ...label, el("bdi", {}, ...highlighted(text)));
   };
-  const none = el("p", { class: "dim" }, item.erased ? "The text was erased." : "It has no text.");
-  return el("div", { class: "content" }, ...(item.texts.length > 0 ? item.texts.map(line) : [none]));
+  const remark = (/** @type {string} */ text) => el("p", { class: "dim" }, text);
+  const lines = item.texts.map(line);
+  if (item.unread && !item.erased) {
+    lines.push(remark(unreadReasons[item.unread] ?? item.unread));
+  }
+  if (item.file) {
+    const unposted = !item.message_id && " (in no message)";
+    lines.unshift(el("p", { class: "written" }, badge("File"), " ", downloadLink(item, item.file), unposted));
+  }
+  const none = remark(item.erased ? "The text was erased." : "It has no text.");
+  return el("div", { class: "content" }, ...(lines.length > 0 ? lines : [none]));
+}
+
+/** @param {Details} item @param {{id: string, name: string}} file */
+function downloadLink(item, { id, name }) {
+  const href = address(at`/review/items/${item.item}/file`, { file: id });
+  return el("a", { href, download: true, dir: "auto" }, name);
 }
 
 /** @param {Details} item */
@@ -86,7 +112,9 @@ const byline = (item) =>
 
 /** @param {Details} item */
 function matchList({ matches }) {
-  const lines = matches.map(({ policy, term }) => el("li", {}, el("bdi", {}, policy), ": ", el("code", {}, term)));
+  const lines = matches.map(({ policy, term }) =>
+    el("li", {}, el("bdi", {}, policy), ": ", term ? el("code", {}, term) : "an unreadable file"),
+  );
   return lines.length > 0 && el("ul", { class: "fate", "aria-label": "Matches" }, ...lines);
 }
 
@@ -122,10 +150,7 @@ export const verdictLine = (earlier) =>
  * @param {Details} item @param {Said} message
  */
 function contextMessage(item, message) {
-  const fileLink = (/** @type {{id: string, name: string}} */ { id, name }) => {
-    const href = address(at`/review/items/${item.item}/file`, { file: id });
-    return el("a", { href, download: true, dir: "auto" }, name);
-  };
+  const fileLink = (/** @type {{id: string, name: string}} */ file) => downloadLink(item, file);
   const mark = (/** @type {string} */ whole) => {
     const same = item.texts.find(({ parts }) => parts.map(({ text }) => text).join("") === whole);
     return same ? highlighted(same) : [whole];

@@ -77,11 +77,18 @@ func writeDetails(out *strings.Builder, item *adminapi.ReviewDetails) {
 	if item.Erased {
 		field("erased", "the text no longer exists")
 	}
+	if file := item.File; file != nil {
+		field("file", "%q %s", file.Name, file.ID)
+	}
 	for _, text := range item.Texts {
 		field(text.Field, "%q", withMarks(text.Parts))
 	}
 	for _, match := range item.Matches {
-		field("match", "%q of the content policy %q", match.Term, match.Policy)
+		if match.Term == "" {
+			field("unreadable", "%s, which the content policy %q does not accept", item.Unread, match.Policy)
+		} else {
+			field("match", "%q of the content policy %q", match.Term, match.Policy)
+		}
 	}
 	if report := item.Report; report != nil {
 		field("report", "%s by %s at %s %s", report.Reason, report.Reporter.Address(), report.At,

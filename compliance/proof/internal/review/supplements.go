@@ -17,6 +17,8 @@ type Vouched struct {
 	// Erased has the event that erased an item before its review, by the offset of the item. The verifier cannot tell
 	// that by itself, because it does not learn what legal holds keep.
 	Erased map[event.Offset]event.Offset `json:"erased"`
+	// Files counts what the supervised people uploaded, by how much of it the pool has read.
+	Files map[event.FileOutcome]int `json:"files,omitempty"`
 }
 
 // Finder visits those of the events first to last that are of some kinds, with their labels, in order.
@@ -60,6 +62,9 @@ func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err err
 	if err != nil {
 		return nil, nil, err
 	}
+	if vouched.Files, err = c.countFiles(find); err != nil {
+		return nil, nil, err
+	}
 	var otherTexts []*Item
 	messages := map[event.RoomID][]*Item{}
 	for _, item := range c.items {
@@ -84,6 +89,26 @@ func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err err
 		}
 	})
 	return vouched, slices.Collect(maps.Keys(c.erasures)), err
+}
+
+// countFiles counts the uploads of the supervised people by their outcomes.
+func (c *Check) countFiles(find Finder) (map[event.FileOutcome]int, error) {
+	outcomes := map[event.Offset]event.FileOutcome{} // by upload
+	kinds := []event.Kind{event.KindFileUploaded, event.KindFileRead}
+	err := find(c.events.First, c.marker, kinds, func(e *event.Envelope) {
+		if read, ok := e.Event.(*event.FileRead); ok {
+			if outcomes[read.Upload] != "" {
+				outcomes[read.Upload] = read.Outcome
+			}
+		} else if c.events.has(e.Offset) && c.supervised[e.By].Has(e.Offset) {
+			outcomes[e.Offset] = event.FileWaiting
+		}
+	})
+	counts := map[event.FileOutcome]int{}
+	for _, outcome := range outcomes {
+		counts[outcome]++
+	}
+	return counts, err
 }
 
 // erasureOf returns a function that reports whether an event erases the text of an item that is not closed then.

@@ -46,6 +46,7 @@ func (r *Report) document() *page.Document {
 		{Title: "Verdicts by reviewer", Lines: r.reviewerLines()},
 		{Title: "Supervision and content policies: at the start, and each change", Lines: r.changeLines()},
 		{Title: "Authors whom no supervision covered", Lines: shorten(r.unsupervisedLines(), " in unsupervised.csv")},
+		{Title: "Files that the supervised people uploaded", Lines: r.fileLines()},
 		{Title: "In the whole pool", Lines: r.poolLines()},
 		{Title: "What this report cannot prove", Lines: r.limitLines()},
 		{Title: "What it reveals", Lines: r.revealedLines()},
@@ -268,7 +269,9 @@ func (r *Report) change(e *event.Envelope) string {
 		}
 		return fmt.Sprintf(`set the content policy "%s": %s, for %s, %s`,
 			v.Policy, v.Info.Action, cmp.Or(r.names(v.Info.Users), "everybody"), where) +
-			option(v.Info.ExactCase, "with exact case") + option(v.Info.Operators, "with operators")
+			option(v.Info.ExactCase, "with exact case") + option(v.Info.Operators, "with operators") +
+			option(v.Info.Files, "with the contents of files") +
+			option(v.Info.Unreadable != "", string(v.Info.Unreadable)+" for unreadable files")
 	case *event.ContentPolicyRemoved:
 		return fmt.Sprintf(`removed the content policy "%s"`, v.Policy)
 	}
@@ -325,6 +328,26 @@ func (r *Report) unsupervisedLines() (lines []string) {
 	return lines
 }
 
+// checksFiles reports whether a content policy has ever checked the contents of files. Only then may the words differ
+// from those of release 0.6, whose verifier says that it is too old for such a policy.
+func (r *Report) checksFiles() bool {
+	return slices.ContainsFunc(r.check.changes, func(e *event.Envelope) bool {
+		set, ok := e.Event.(*event.ContentPolicySet)
+		return ok && set.Info.Files
+	})
+}
+
+func (r *Report) fileLines() (lines []string) {
+	if !r.checksFiles() {
+		return nil
+	}
+	for _, outcome := range event.FileOutcomes() {
+		lines = append(lines,
+			fmt.Sprintf("%s: %d", strings.ReplaceAll(string(outcome), "_", " "), r.vouched.Files[outcome]))
+	}
+	return lines
+}
+
 func (r *Report) poolLines() []string {
 	reports := sortedItems(r.check.reports)
 	return []string{
@@ -346,10 +369,15 @@ var limits = []string{
 }
 
 func (r *Report) limitLines() []string {
-	if !r.QueuesFiles {
-		return limits
+	lines := slices.Clone(limits)
+	if r.checksFiles() {
+		lines[0] = "That words were matched correctly, or that files were read and counted correctly: it has no texts " +
+			"and no terms."
 	}
-	return append(slices.Clip(limits), "That the pool marked every message with a file, or that a reviewer opened it.")
+	if r.QueuesFiles {
+		lines = append(lines, "That the pool marked every message with a file, or that a reviewer opened it.")
+	}
+	return lines
 }
 
 func (r *Report) revealedLines() []string {

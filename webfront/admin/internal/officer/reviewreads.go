@@ -136,7 +136,7 @@ func (a *API) getFileOfItem(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	asked := askedFile(r)
-	file, inContext := item.File(asked)
+	file, inContext := item.FindFile(asked)
 	if !inContext {
 		return chat.Refuse(chat.CodeNotFound, "the context of item %s has no file with the id %q", id, asked)
 	}

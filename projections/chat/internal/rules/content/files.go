@@ -17,9 +17,6 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// writtenFile is event.ContentMatched.Written for the contents of a file.
-const writtenFile = "file"
-
 // FilePolicies are the content policies that read one file.
 type FilePolicies []oversight.ContentPolicy
 
@@ -95,7 +92,7 @@ func (p FilePolicies) judge(outcome event.FileOutcome, matches *chatcmd.FileMatc
 		}
 		if policy.Info.Unreadable != "" && outcome != event.FileComplete {
 			policy.Info.Action, found.unread = event.PolicyAction(policy.Info.Unreadable), outcome
-			found.add(&policy, writtenFile, []lexicon.Match{{}}) // a match without a term
+			found.add(&policy, chatcmd.WrittenFile, []lexicon.Match{{}}) // a match without a term
 		}
 	}
 	return found, nil
@@ -109,7 +106,7 @@ func (f *fileFindings) addTerms(policy *oversight.ContentPolicy, found *chatcmd.
 	for i, term := range found.Terms {
 		matches[i].Term = term
 	}
-	f.add(policy, writtenFile, matches)
+	f.add(policy, chatcmd.WrittenFile, matches)
 	f.forTerms = f.forTerms || policy.Info.Action == event.ActionBlock
 	for _, passage := range found.Passages {
 		if !slices.Contains(f.passages, passage) {
@@ -122,7 +119,7 @@ func (f *fileFindings) addTerms(policy *oversight.ContentPolicy, found *chatcmd.
 func (d Decider) recordFile(found *fileFindings, by event.Principal, room event.RoomID, file event.FileID) event.Draft {
 	matched := &event.ContentMatched{
 		Outcome: event.OutcomeFlagged, Supervisions: d.State.Oversight.SupervisionsOf(d.State.Dir, by), ForRoom: room,
-		Written: writtenFile, Matches: found.matches, Text: strings.Join(found.passages, "\n\n"),
+		Written: chatcmd.WrittenFile, Matches: found.matches, Text: strings.Join(found.passages, "\n\n"),
 		File: file, Unread: found.unread,
 	}
 	if file == "" {

@@ -47,7 +47,7 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 
 // blockUpload records the name of the file before the passages, because no message will have it.
 func (d Decider) blockUpload(c *rooms.UploadFile, found *fileFindings) (rules.Decision, error) {
-	found.passages = slices.Insert(found.passages, 0, cmp.Or(c.Screening.Name, writtenFile))
+	found.passages = slices.Insert(found.passages, 0, cmp.Or(c.Screening.Name, "(no name)"))
 	attempt := []event.Draft{d.recordFile(found, d.By, c.Room, "")}
 	if !found.forTerms {
 		found.field = "file, because its contents cannot be read completely"

@@ -1,0 +1,111 @@
+package desk
+
+// This file finds the file of a review item, and its messages. The match names none, because the upload comes first.
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/views/auditindex"
+	"parley/internal/views/reviews"
+	"parley/log/event"
+	"parley/projections/files"
+)
+
+// flaggedFile is a stored file to whose contents a content policy has objected.
+type flaggedFile struct {
+	adminapi.ReviewFile
+	upload *event.Envelope
+	// posted is a copy of the item as if it were about the first message with the file, or nil.
+	posted *reviews.Item
+}
+
+// fileOf returns nil for an item that is about no stored file.
+func (r *Review) fileOf(ctx context.Context, item *reviews.Item) (*flaggedFile, error) {
+	if item.Match == 0 || item.MessageID != 0 || item.Outcome == event.OutcomeBlocked {
+		return nil, nil
+	}
+	if known := r.flaggedFiles[item.ID]; known != nil {
+		return known, nil
+	}
+	e, err := r.event(item.Text)
+	if err != nil {
+		return nil, err
+	}
+	if read, ok := e.Event.(*event.FileRead); ok {
+		if e, err = r.event(read.Upload); err != nil {
+			return nil, err
+		}
+	}
+	upload, ok := e.Event.(*event.FileUploaded)
+	if !ok {
+		return nil, nil
+	}
+	file := &flaggedFile{upload: e}
+	file.ID, file.Name, file.Size = upload.File, upload.File.Name(upload.Extension), upload.Size
+	err = r.eachMessageSince(ctx, file, func(message *event.Envelope, id uint64, link *SharedFile) bool {
+		if link == nil {
+			return message.At-e.At <= event.Time(files.Unposted) // later, the file cannot get its first message
+		}
+		file.Name, file.posted = link.Name, new(*item)
+		file.posted.MessageID, file.posted.Text = id, message.Offset
+		file.posted.Author, file.posted.WrittenAt = message.By, message.At
+		return false
+	})
+	if r.flaggedFiles == nil {
+		r.flaggedFiles = map[event.ReviewItem]*flaggedFile{}
+	}
+	r.flaggedFiles[item.ID] = file
+	return file, err
+}
+
+// messageOr returns the item for the message with the file. Without one, it returns item. f may be nil.
+func (f *flaggedFile) messageOr(item *reviews.Item) *reviews.Item {
+	if f == nil || f.posted == nil {
+		return item
+	}
+	return f.posted
+}
+
+// eachMessageSince visits the messages of a file's room after its upload, until visit returns false. link is nil if
+// the message does not have the file.
+func (r *Review) eachMessageSince(ctx context.Context, file *flaggedFile,
+	visit func(message *event.Envelope, id uint64, link *SharedFile) bool,
+) error {
+	room, enough := file.upload.Room, errors.New("enough")
+	err := r.each(ctx, file.upload.Offset, r.State.Offset(), func(e *event.Envelope) error {
+		if e.Kind() != event.KindPosted || e.Room != room {
+			return nil
+		}
+		version := versionOf(new(r.messageOf(e)), false)
+		var link *SharedFile
+		if i := slices.IndexFunc(version.Files, func(f SharedFile) bool { return f.ID == file.ID }); i >= 0 {
+			link = &version.Files[i]
+		}
+		if !visit(e, version.ID, link) {
+			return enough
+		}
+		return nil
+	}, auditindex.All{auditindex.Rooms(room), auditindex.Kinds(event.KindPosted)})
+	if errors.Is(err, enough) {
+		return nil
+	}
+	return err
+}
+
+// MessagesToHide returns the message of an item that has one, and the other messages with the item's file.
+func (r *Review) MessagesToHide(ctx context.Context, item *ItemInContext) (ids []uint64, err error) {
+	ids = []uint64{item.MessageID}
+	if item.file == nil {
+		return ids, nil
+	}
+	err = r.eachMessageSince(ctx, item.file, func(_ *event.Envelope, id uint64, link *SharedFile) bool {
+		if link != nil && id != item.MessageID {
+			ids = append(ids, id)
+		}
+		return true
+	})
+	return ids, err
+}
