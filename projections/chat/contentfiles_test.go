@@ -1,0 +1,103 @@
+package chat
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+)
+
+// screened returns Alice's upload as a node would send it now.
+func (s *scene) screened(room event.RoomID, outcome event.FileOutcome, text string) *UploadFile {
+	screening, err := s.s.ScreenUpload(nil, user("alice"), room, func() (chatcmd.UploadScreening, error) {
+		return chatcmd.UploadScreening{Reader: 1, Outcome: outcome, Text: text}, nil
+	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	screening.Name = "a.txt"
+	return &UploadFile{Room: room, Size: 1, SHA256: make([]byte, 32), Screening: screening}
+}
+
+// expectForFile compares the decision about a file with a line of words.
+func (s *scene) expectForFile(o Origin, c Command, want string) {
+	s.t.Helper()
+	d, err := Decide(s.s, Request{Origin: o, Command: c}, s.env())
+	var got []string
+	for i, e := range d.Events {
+		word := e.Event.Kind().String()
+		switch v := e.Event.(type) {
+		case *event.FileRead:
+			if i > 0 && (v.Upload != s.s.Offset()+event.Offset(i) || v.File != d.Result.File) {
+				s.t.Errorf("%+v is not about the upload before it", v)
+			}
+		case *event.ContentMatched:
+			word = fmt.Sprintf("%s(%q%s)", v.Outcome, v.Text, v.Unread)
+			if e.By != user("alice") || (v.File == "") != (v.Outcome == event.OutcomeBlocked) {
+				s.t.Errorf("by %s: %+v", e.By, v)
+			}
+		}
+		got = append(got, word)
+	}
+	if errors.Is(err, ErrConflict) {
+		got = append(got, "outdated")
+	} else if err != nil {
+		got = append(got, string(AsRefusal(err).Cause))
+	}
+	if line := strings.Join(got, " "); line != want {
+		s.t.Errorf("got %s (%v), want %s", line, err, want)
+	}
+}
+
+func newFileScene(t *testing.T) (*scene, event.RoomID) {
+	pool, category := demoPool(t, "alice", "bob", "carol")
+	s := &scene{pool, t, category}
+	room := s.stage()
+	known, _ := s.s.Category(category)
+	known.Info.FileUpload = true
+	s.must(admin, &ChangeCategory{ID: category, Info: known.Info, Revision: known.Revision})
+	return s, room
+}
+
+func TestContentPoliciesDecideUploads(t *testing.T) {
+	s, room := newFileScene(t)
+	expect := func(c *UploadFile, want string) {
+		t.Helper()
+		s.expectForFile(as("alice"), c, want)
+	}
+	upload := func(text string) *UploadFile { return s.screened(room, event.FileComplete, text) }
+	block := event.ContentPolicyInfo{Action: event.ActionBlock}
+	s.contentPolicy("messages only", block, "lunch")
+	s.contentPolicy("promises", event.ContentPolicyInfo{Action: event.ActionWarn, Files: true}, "sure")
+	block.Files, block.Users = true, []event.Principal{user("bob")}
+	s.contentPolicy("secrets", block, "secret")
+	unread := upload("secret")
+	expect(unread, "file_uploaded")
+
+	block.Users = nil
+	s.contentPolicy("secrets", block, "secret")
+	expect(unread, "outdated")
+	expect(upload("lunch"), "file_uploaded file_read")
+	expect(upload("be sure"), `file_uploaded file_read flagged("be sure")`)
+	expect(s.screened(room, event.FileScan, ""), "file_uploaded file_read")
+	allowed, blocked := upload("oak"), upload("a secret")
+	expect(blocked, `blocked("a.txt\n\na secret") content_blocked`)
+	if allowed.Screening.Unstored || !blocked.Screening.Unstored {
+		t.Errorf("allowed: %+v; blocked: %+v", allowed.Screening, blocked.Screening)
+	}
+
+	block.Unreadable = event.UnreadableFlag
+	s.contentPolicy("secrets", block, "oak")
+	expect(allowed, "outdated")
+	expect(s.screened(room, event.FilePartial, "elm"), `file_uploaded file_read flagged(""partly_read)`)
+	s.must(admin, &chatcmd.RemoveContentPolicy{Name: "secrets"})
+	expect(blocked, "outdated") // its content is nowhere
+
+	s.contentPolicy("strict",
+		event.ContentPolicyInfo{Action: event.ActionFlag, Files: true, Unreadable: event.UnreadableBlock}, "oak")
+	expect(upload("oak"), `file_uploaded file_read flagged("oak")`)
+	expect(s.screened(room, event.FilePassword, ""), `blocked("a.txt"password) content_blocked`)
+}
