@@ -73,7 +73,7 @@ var commands = []row{
 	command(46, admins(roles.PoolItself), accounts.Decider.RecordRefusal),
 	command(47, admins(roles.PoolItself), rooms.Decider.RemoveFiles),
 	command(48, admins(roles.DataImport), rooms.Decider.ImportFile),
-	command(80, admins(roles.PoolItself), rooms.Decider.RecordFileRead),
+	command(80, admins(roles.PoolItself), content.Decider.RecordFileRead),
 
 	command(50, admins(roles.PoolItself), pool.Decider.ClaimFeed),
 	command(51, admins(roles.PoolItself), pool.Decider.CutFeed),

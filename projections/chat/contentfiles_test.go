@@ -101,3 +101,42 @@ func TestContentPoliciesDecideUploads(t *testing.T) {
 	expect(upload("oak"), `file_uploaded file_read flagged("oak")`)
 	expect(s.screened(room, event.FilePassword, ""), `blocked("a.txt"password) content_blocked`)
 }
+
+func TestContentPoliciesFlagFilesThatAreReadLater(t *testing.T) {
+	s, room := newFileScene(t)
+	uploaded := s.must(as("alice"), s.screened(room, "", ""))
+	read := &chatcmd.RecordFileRead{File: uploaded.Result.File, Upload: uploaded.Offset, Room: room,
+		Uploader: user("alice"), FilesRevision: s.s.Offset(), Outcome: event.FileComplete, Text: "a secret"}
+	pool := Origin{By: event.NodePrincipal("n1"), Node: "n1"}.AsPool()
+	s.contentPolicy("secrets", event.ContentPolicyInfo{Action: event.ActionBlock, Files: true}, "secret")
+	s.expectForFile(pool, read, "outdated")
+	var err error
+	if read.Matches, err = s.s.MatchFile(nil, read.Uploader, room, read.Text); err != nil {
+		t.Fatal(err)
+	}
+	s.expectForFile(pool, read, `file_read flagged("a secret")`)
+	read.Imported = true
+	s.expectForFile(pool, read, "file_read")
+}
+
+func TestFilesAreUnreadableWhileReadingIsOff(t *testing.T) {
+	s, room := newFileScene(t)
+	s.must(admin, &chatcmd.SetFileReading{Off: true})
+	info := event.ContentPolicyInfo{Action: event.ActionBlock, Files: true}
+	for _, c := range []struct {
+		action event.UnreadableAction
+		want   string
+	}{
+		{event.UnreadableAllow, "file_uploaded"},
+		{event.UnreadableFlag, `file_uploaded flagged(""waiting)`},
+		{event.UnreadableBlock, `blocked("a.txt"waiting) content_blocked`},
+	} {
+		info.Unreadable = c.action
+		s.contentPolicy("secrets", info, "secret")
+		upload := s.screened(room, event.FileComplete, "a secret")
+		s.expectForFile(as("alice"), upload, c.want)
+		if upload.Screening.Text != "" || upload.Screening.Unstored != (c.action == event.UnreadableBlock) {
+			t.Errorf("%s: %+v", c.action, upload.Screening)
+		}
+	}
+}

@@ -98,7 +98,7 @@ const fields = [
     name: "files",
     label: "Queue every message with a file",
     kind: "switch",
-    help: "Content policies and searches do not read the contents of files.",
+    help: "Also pictures and other files that content policies cannot read.",
   },
 ];
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
@@ -26,9 +27,11 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 			return out, nil
 		}
 		outcome = screening.Outcome
-		read := d.Draft("", &event.FileRead{File: out.Result.File, ForRoom: c.Room, Uploader: d.By,
+		read, err := rooms.Decider(d).FileReadDraft(&event.FileRead{File: out.Result.File, ForRoom: c.Room, Uploader: d.By,
 			Reader: screening.Reader, Outcome: outcome, Text: screening.Text})
-		read.By = event.Principal(d.State.Head.PoolURI)
+		if err != nil {
+			return rules.Decision{}, err
+		}
 		out.Events = append(out.Events, read)
 	}
 	found, err := policies.judge(outcome, &screening.Matches)
@@ -53,6 +56,23 @@ func (d Decider) blockUpload(c *rooms.UploadFile, found *fileFindings) (rules.De
 		found.field = "file, because its contents cannot be read completely"
 	}
 	return rules.Decision{Attempt: attempt}, found.refuse(refusal.CauseContentBlocked, "does not allow")
+}
+
+// RecordFileRead applies the policies to a file that a user uploaded while reading was on. It is too late to block the
+// file, so every match flags it.
+func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, error) {
+	out, err := rooms.Decider(d).RecordFileRead(c)
+	if err != nil || c.Imported || !d.State.ReadFilesAt(c.Upload) {
+		return out, err
+	}
+	found, err := PoliciesOfFile(d.State, c.Uploader, c.Room).judge(c.Outcome, &c.Matches)
+	if err != nil {
+		return rules.Decision{}, err
+	}
+	if len(found.matches) > 0 {
+		out.Events = append(out.Events, d.recordFile(&found, c.Uploader, c.Room, c.File))
+	}
+	return out, nil
 }
 
 // LinkReadings tells each event.FileRead that comes with its upload the offset of that upload. The events will follow
