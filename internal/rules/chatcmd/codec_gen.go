@@ -107,6 +107,11 @@ func (m *EraseReactions) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *FileMatches) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Policies, (*PolicyFindings).Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)
@@ -209,6 +214,13 @@ func (m *PauseDeletion) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *PolicyFindings) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Revision)
+	wire.Strs(c, 2, &m.Terms)
+	wire.Strs(c, 3, &m.Passages)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *PublishStatus) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.SignIn)
 	c.Sub(2, m.Status.Code)
@@ -237,6 +249,7 @@ func (m *RecordFileRead) Code(c *wire.Coder) {
 	wire.Uint(c, 7, &m.Reader)
 	wire.Str(c, 8, &m.Outcome)
 	wire.Str(c, 9, &m.Text)
+	c.Sub(10, m.Matches.Code)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -437,4 +450,14 @@ func (m *SyncPicture) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *TryRoom) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *UploadScreening) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Reader)
+	wire.Str(c, 2, &m.Outcome)
+	wire.Str(c, 3, &m.Text)
+	c.Sub(4, m.Matches.Code)
+	wire.Str(c, 5, &m.Name)
+	c.Bool(6, &m.Unstored)
 }

@@ -285,6 +285,7 @@ func (m *UploadFile) Code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.Width)
 	wire.Uint(c, 7, &m.Height)
 	wire.Str(c, 8, &m.Scanner)
+	c.Sub(9, m.Screening.Code)
 }
 
 func (m *Version) code(c *wire.Coder) {
