@@ -63,11 +63,23 @@ func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {
 	}
 }
 
+func TestCheckingFewerFilesNeedsApproval(t *testing.T) {
+	for _, weaker := range []string{`{"files":false}`, `{"unreadable":"allow"}`, `{"unreadable":"flag"}`} {
+		p, _ := twoAdmins(t)
+		p.setContentPolicy(blockSecrets)
+		p.refused(400, chat.CodeInvalid, "PUT", promises, `{"unreadable":"block"}`)
+		p.refused(400, chat.CodeInvalid, "PUT", promises, `{"files":true,"unreadable":"warn"}`)
+		p.setContentPolicy(`{"files":true,"unreadable":"flag"}`)
+		p.setContentPolicy(`{"unreadable":"block"}`)
+		p.asks("PUT", promises+"?reason=asked", weaker)
+	}
+}
+
 func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
 	f := fixtureOf(t, admintest.NewBefore03(t, ""))
 	f.pool.RaiseFormat(t, event.Format05)
-	f.setContentPolicy(`{"action":"flag","terms":["a"],"operators":false}`)
-	for _, body := range []string{`{"operators":true}`, `{"exact_case":true}`} {
+	f.setContentPolicy(`{"action":"flag","terms":["a"],"operators":false,"files":false,"unreadable":"allow"}`)
+	for _, body := range []string{`{"operators":true}`, `{"exact_case":true}`, `{"files":true}`} {
 		if w := f.do("PUT", promises, body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)
 		}

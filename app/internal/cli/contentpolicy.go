@@ -57,8 +57,16 @@ func printPolicy(a *shell.Shell, policy *adminapi.ContentPolicy) {
 func printPolicyTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
 	a.Say("what if: %d of %s since %s would have matched; nothing was changed",
 		trial.Matched, plain.Count(trial.Messages, "message"), trial.Since)
+	if files := trial.Files; files != nil {
+		a.Say("%d of %s would have matched; unreadable: %d",
+			files.Matched, plain.Count(files.Checked, "file"), files.Unreadable)
+	}
 	for _, term := range trial.Terms {
-		a.Say("%s: %s, %d excepted", plain.Line(term.Term), plain.Count(term.Hits, "hit"), term.Excepted)
+		inFiles := ""
+		if term.Files > 0 {
+			inFiles = ", " + plain.Count(term.Files, "file")
+		}
+		a.Say("%s: %s, %d excepted%s", plain.Line(term.Term), plain.Count(term.Hits, "hit"), term.Excepted, inFiles)
 		for _, e := range term.Examples {
 			a.Say("  %s  %d  %s  %s", plain.Quote(e.Room), e.MessageID, plain.Line(e.Author.Address()),
 				plain.Quote(e.Before+e.Match+e.After))

@@ -14,8 +14,8 @@ type ContentPolicy struct {
 	Notice     string        `json:"notice" doc:"for the author of a text that is warned of or blocked"`
 	Operators  bool          `json:"operators" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase  bool          `json:"exact_case" doc:"words and phrases match only in their own case"`
-	Files bool `json:"files" doc:"it also checks the contents of uploaded files"`
-	Unreadable string `json:"unreadable" doc:"allow, flag or block: for a file that cannot be read completely"`
+	Files      bool          `json:"files" doc:"it also checks the contents of uploaded files"`
+	Unreadable string        `json:"unreadable" doc:"allow, flag or block: for a file that cannot be read completely"`
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`
@@ -25,19 +25,19 @@ type ContentPolicy struct {
 
 // ContentPolicyChange creates or changes a content policy. A field that is left out keeps its value.
 type ContentPolicyChange struct {
-	Action    *string       `json:"action,omitempty" doc:"flag, warn or block"`
-	Terms     *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
-	TermsFile *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
-	Encoding  string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
-	Operators *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
-	ExactCase *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
-	Files *bool `json:"files,omitempty" doc:"also check the contents of uploaded files"`
-	Unreadable *string `json:"unreadable,omitempty" doc:"with files: allow, flag or block one that cannot be read"`
-	User      *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
-	Category  *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
-	Notice    *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
-	Revision  *event.Offset `json:"revision,omitempty" doc:"fail if the policy has another revision"`
-	Create    bool          `json:"create,omitempty" doc:"fail if the policy exists"`
+	Action     *string       `json:"action,omitempty" doc:"flag, warn or block"`
+	Terms      *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
+	TermsFile  *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
+	Encoding   string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
+	Operators  *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
+	ExactCase  *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
+	Files      *bool         `json:"files,omitempty" doc:"also check the contents of uploaded files"`
+	Unreadable *string       `json:"unreadable,omitempty" doc:"with files: allow, flag or block one that cannot be read"`
+	User       *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
+	Category   *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
+	Notice     *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
+	Revision   *event.Offset `json:"revision,omitempty" doc:"fail if the policy has another revision"`
+	Create     bool          `json:"create,omitempty" doc:"fail if the policy exists"`
 }
 
 // ContentPolicyTrial says what a content policy would have matched.
@@ -52,6 +52,15 @@ type ContentPolicyTrial struct {
 	Terms            []TermHits `json:"terms" doc:"those that occur, with the most hits first"`
 	TermsWithoutHits int        `json:"terms_without_hits" doc:"the others, without exceptions"`
 	NeedsApproval    []string   `json:"needs_approval,omitempty" doc:"what in the change needs four-eyes approval"`
+
+	Files *TrialOnFiles `json:"files,omitempty" doc:"only for a policy that checks files"`
+}
+
+// TrialOnFiles counts the uploads of a trial's period that still exist.
+type TrialOnFiles struct {
+	Checked    int `json:"checked"`
+	Matched    int `json:"matched" doc:"of these, those that contain a term"`
+	Unreadable int `json:"unreadable" doc:"of the checked files, those that were not read completely"`
 }
 
 // TermHits counts the messages that contain a term.
@@ -59,6 +68,7 @@ type TermHits struct {
 	Term     string        `json:"term"`
 	Hits     int           `json:"hits" doc:"messages that match it"`
 	Excepted int           `json:"excepted" doc:"further messages, in which an exception cancels it"`
+	Files    int           `json:"files,omitempty" doc:"files that match it"`
 	Examples []TermExample `json:"examples" doc:"up to three, for the first hundred terms"`
 }
 

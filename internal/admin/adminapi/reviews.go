@@ -64,7 +64,7 @@ type ReviewDetails struct {
 	Matches     []ReviewMatch `json:"matches"`
 	Report      *ReviewReport `json:"report,omitempty"`
 
-	File *ReviewFile `json:"file,omitempty" doc:"whose contents are under review; not if its upload was blocked"`
+	File   *ReviewFile       `json:"file,omitempty" doc:"whose contents are under review; not if its upload was blocked"`
 	Unread event.FileOutcome `json:"unread,omitempty" doc:"why a file was not read completely, if a policy objects"`
 
 	MayHide       bool   `json:"may_hide,omitempty" doc:"the caller can hide the message from users"`
@@ -74,9 +74,9 @@ type ReviewDetails struct {
 
 // ReviewFile is the file of an item.
 type ReviewFile struct {
-	ID event.FileID `json:"id"`
-	Name string `json:"name" doc:"its id and extension, if no message has it"`
-	Size uint64 `json:"size"`
+	ID   event.FileID `json:"id"`
+	Name string       `json:"name" doc:"its id and extension, if no message has it"`
+	Size uint64       `json:"size"`
 }
 
 // ReviewText is one text of an item, cut where matches begin and end.

@@ -18,5 +18,5 @@ type RecordFileRead struct {
 	Reader  uint64            `wire:"7"`
 	Outcome event.FileOutcome `wire:"8"`
 	Text    string            `wire:"9"`
-	Matches FileMatches `wire:"10"` // from State.MatchFile; the leader refuses outdated ones with CodeConflict
+	Matches FileMatches       `wire:"10"` // from State.MatchFile; the leader refuses outdated ones with CodeConflict
 }

@@ -23,7 +23,7 @@ type ItemInContext struct {
 	id      event.ReviewItem
 	author  event.Principal // the address at that time
 	written event.Period    // from the first version to the last
-	file *flaggedFile // nil unless the item is about the contents of a stored file
+	file    *flaggedFile    // nil unless the item is about the contents of a stored file
 }
 
 // HoldInfo returns a legal hold that keeps all versions of the text: one on all that its author wrote on these days.

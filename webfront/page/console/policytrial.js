@@ -11,9 +11,10 @@ import { sentence, warningOf } from "./request.js";
 /**
  * @typedef {{room: string, room_id: string, message_id: number, at: string, author: string, before: string,
  *   match: string, after: string}} Example
- * @typedef {{term: string, hits: number, excepted: number, examples: Example[]}} TermHits
+ * @typedef {{term: string, hits: number, excepted: number, files?: number, examples: Example[]}} TermHits
  * @typedef {{since: string, messages: number, matched: number, imported_checked: number, erased: number,
- *   terms_without_hits: number, terms: TermHits[]}} Trial
+ *   terms_without_hits: number, terms: TermHits[],
+ *   files?: {checked: number, matched: number, unreadable: number}}} Trial
  */
 
 const month = 30 * 24 * 3600_000;
@@ -70,7 +71,12 @@ export const warningsAboutTerms = (answer) =>
 /** @param {Trial} trial */
 export function trialResult(trial) {
   const summary = `${number(trial.matched)} of ${count(trial.messages, "message")} would have matched.`;
+  const { files } = trial;
+  const inFiles = { title: "Files", cell: (/** @type {TermHits} */ row) => number(row.files ?? 0), number: true };
+  const shown = files ? [...columns.slice(0, -1), inFiles, ...columns.slice(-1)] : columns;
   const notes = [
+    files && `So would ${number(files.matched)} of ${count(files.checked, "file")}.`,
+    files?.unreadable && `Unreadable: ${count(files.unreadable, "file")}.`,
     trial.terms_without_hits > 0 && `${count(trial.terms_without_hits, "term")} had no hits.`,
     trial.imported_checked > 0 && `The trial included ${count(trial.imported_checked, "imported message")}.`,
     trial.erased > 0 && `Skipped: ${count(trial.erased, "erased message")}.`,
@@ -79,6 +85,6 @@ export function trialResult(trial) {
     "Your last trial, on the messages since " + spoken(trial.since),
     el("p", { role: "status" }, el("strong", {}, summary), " ", notes.filter(Boolean).join(" ")),
     ...warningsAboutTerms(trial),
-    trial.terms.length > 0 && pagesOf("Hits for each term", columns, trial.terms),
+    trial.terms.length > 0 && pagesOf("Hits for each term", shown, trial.terms),
   );
 }

@@ -60,7 +60,7 @@ func (a *API) tryContentPolicy(w http.ResponseWriter, r *http.Request, o chat.Or
 	var omitted struct {
 		Terms int `json:"unrecorded_terms"`
 	}
-	scope := event.Disclosure{Messages: len(shown) > 0, Since: since, Name: c.Name}
+	scope := event.Disclosure{Messages: len(shown) > 0, Since: since, Name: c.Name, InFiles: c.Info.Files}
 	scope.Words, omitted.Terms = trial.termsToRecord(c.Info.Terms)
 	record := core.PendingRead{Scope: scope, Question: core.QuestionWith(r, omitted), Shown: &shown}
 	if err := a.SubmitRead(r, record); err != nil {
@@ -105,7 +105,10 @@ func (a *API) runPolicyTrial(
 			}
 		}
 	}
-	return trial, nil
+	if info.Files {
+		err = a.tryOnFiles(ctx, s, info, since, trial)
+	}
+	return trial, err
 }
 
 // policyTrial counts the matches of a list of terms.
@@ -179,7 +182,9 @@ func (t *policyTrial) finish(terms []string) (shown []event.Hit) {
 			t.out.TermsWithoutHits++
 		}
 	}
-	slices.SortStableFunc(t.out.Terms, func(a, b adminapi.TermHits) int { return cmp.Compare(b.Hits, a.Hits) })
+	slices.SortStableFunc(t.out.Terms, func(a, b adminapi.TermHits) int {
+		return cmp.Compare(b.Hits+b.Files, a.Hits+a.Files)
+	})
 	for i := range t.out.Terms {
 		term := &t.out.Terms[i]
 		if i >= termsWithExamples {

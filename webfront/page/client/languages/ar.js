@@ -650,6 +650,8 @@ export const words = {
   "Mentions {0}": "تشير إلى {0}",
   "Mentions nobody": "لا تشير إلى أحد",
   "This text may break a rule of your organisation.": "قد يخالف هذا النص إحدى قواعد مؤسستك.",
+  "Your organisation allows only files whose contents it can check.": "لا تسمح مؤسستك إلا بالملفات التي يمكنها فحص محتواها.",
+  "Your organisation does not allow the contents of this file.": "لا تسمح مؤسستك بمحتوى هذا الملف.",
   "Your organisation does not allow this text.": "لا تسمح مؤسستك بهذا النص.",
   "Blocked by your organisation.": "حظرتها مؤسستك.",
   "Send anyway": "إرسال على أي حال",

@@ -650,6 +650,8 @@ export const words = {
   "Mentions {0}": "Erwähnt {0}",
   "Mentions nobody": "Erwähnt niemanden",
   "This text may break a rule of your organisation.": "Dieser Text könnte eine Regel Ihrer Organisation verletzen.",
+  "Your organisation allows only files whose contents it can check.": "Ihre Organisation erlaubt nur Dateien, deren Inhalt sie prüfen kann.",
+  "Your organisation does not allow the contents of this file.": "Ihre Organisation erlaubt den Inhalt dieser Datei nicht.",
   "Your organisation does not allow this text.": "Ihre Organisation erlaubt diesen Text nicht.",
   "Blocked by your organisation.": "Von Ihrer Organisation blockiert.",
   "Send anyway": "Trotzdem senden",

@@ -93,6 +93,12 @@ export function reason({ code = "", rule = "", detail = "", cause = "", subject 
   if (cause === "content_warning") {
     return subject || say("This text may break a rule of your organisation.");
   }
+  if (cause === "content_blocked" && detail.includes("this file, because")) {
+    return subject || say("Your organisation allows only files whose contents it can check.");
+  }
+  if (cause === "content_blocked" && detail.endsWith("this file")) {
+    return subject || say("Your organisation does not allow the contents of this file.");
+  }
   if (cause === "content_blocked") {
     return subject || say("Your organisation does not allow this text.");
   }
