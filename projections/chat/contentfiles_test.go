@@ -105,7 +105,7 @@ func TestContentPoliciesDecideUploads(t *testing.T) {
 func TestContentPoliciesFlagFilesThatAreReadLater(t *testing.T) {
 	s, room := newFileScene(t)
 	uploaded := s.must(as("alice"), s.screened(room, "", ""))
-	read := &chatcmd.RecordFileRead{File: uploaded.Result.File, Upload: uploaded.Offset, Room: room,
+	read := &chatcmd.RecordFileRead{File: uploaded.Result.File, Upload: s.s.Offset(), Room: room,
 		Uploader: user("alice"), FilesRevision: s.s.Offset(), Outcome: event.FileComplete, Text: "a secret"}
 	pool := Origin{By: event.NodePrincipal("n1"), Node: "n1"}.AsPool()
 	s.contentPolicy("secrets", event.ContentPolicyInfo{Action: event.ActionBlock, Files: true}, "secret")
