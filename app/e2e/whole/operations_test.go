@@ -92,6 +92,7 @@ func init() {
 		{"hold-terms", 2, administered, quick, setHoldTerms},
 		{"hold-mark", 3, administered, quick, withMessage(markInHold)},
 		{"content-policy", 2, administered, quick, setContentPolicy},
+		{"file-reading", 2, administered, quick, shareWhileReadingIsOff},
 		{"supervision", 2, administered, quick, setSupervision},
 		{"review", 3, administered, quick, review},
 		{"export-by-terms", 2, administered, quick, withMessage(exportByTerms)},

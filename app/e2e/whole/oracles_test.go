@@ -35,6 +35,7 @@ var oracles = []oracle{
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},
 
+	{"file reading", atChecks, checkAllFilesAreRead},
 	{"who saw this", atChecks, compareReadersWithShown},
 	{"recorded reads", atChecks, compareRecordedReadsWithSent},
 	{"copies", atChecks, searchScreensForCopies},
@@ -67,6 +68,7 @@ func (w *world) check() {
 }
 
 func (w *world) awaitBackgroundWork() {
+	w.awaitFileReading() // an oracle complains if that fails
 	w.pool.AwaitErasure()
 	w.pool.AwaitProjections()
 	w.collect()

@@ -59,6 +59,10 @@ var plantedBugs = append([]plantedBug{
 				}
 			}`,
 		}},
+	{"file reading", fileIsNeverRead, "file-reading#1 file-reading#2 file-reading#3", planted.Bug{
+		Name: "the job for earlier files skips them", File: "app/internal/node/filereading/filereading.go",
+		Is: "isNew != w.urgent {", Becomes: "isNew != w.urgent || BUG && !isNew {",
+	}},
 	{"catching up", unreadIsMissing, "post#7 sip-sign-in#2 pause#1 sip-sign-in#6", planted.Bug{
 		Name: "all devices of a user have one position", File: "sipfront/internal/catchup/backlog.go",
 		Is: "b.First = max(b.View.Next, 1)",

@@ -247,6 +247,8 @@ func (c *child) obey(o order, a *answer) (err error) {
 		err = c.chat(context.Background(), o.N)
 	case "policy":
 		err = c.switchPolicy(context.Background(), o.N > 0)
+	case "file-reading":
+		err = c.switchFileReading(context.Background(), o.N > 0)
 	case "convert":
 		err = convertDump(context.Background(), o.Dir)
 	case "ldap":

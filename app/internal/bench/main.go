@@ -16,6 +16,7 @@
 //	parley-bench newnode     time, memory and disk for a node that begins with an empty disk; baseline: the other nodes
 //	parley-bench movein      the move from a generated Persistent Chat database while people post; baseline: reading its file, and no import
 //	parley-bench ldap        time and CPU time of runs of a company's LDAP directory; baseline: only reading it
+//	parley-bench files       time until a document is searchable; p99 of posts while earlier files are read, and without
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //	parley-bench console     time for the requests of each page of the console, in that company; baseline: a request that reads nothing
@@ -97,7 +98,7 @@ var benches = []bench{
 	{"commit", commitBench}, {"posts", postsBench}, {"fanout", fanoutBench}, {"signing", signingBench},
 	{"rejoin", rejoinBench}, {"memory", memoryBench}, {"stall", stallBench}, {"compliance", complianceBench},
 	{"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}, {"movein", moveInBench},
-	{"ldap", ldapBench}, {"failover", failoverBench},
+	{"ldap", ldapBench}, {"failover", failoverBench}, {"files", filesBench},
 }
 
 // benchesNamed returns the benchmarks with these names, or all for "all". It returns none if a name is unknown.
@@ -128,7 +129,7 @@ func Main() int {
 const usage = `usage: parley-bench BENCHMARK [--short] [--json] [--write FILE] [options]
 
 BENCHMARK is age, company, console, peer, or all. That runs the following, of which you can also name one or more:
-commit posts fanout signing rejoin memory stall compliance backup search newnode movein ldap failover
+commit posts fanout signing rejoin memory stall compliance backup search newnode movein ldap failover files
 
 `
 

@@ -200,7 +200,7 @@ var trusted = chat.Origin{By: "admin:bench", Trusted: true}
 // directory returns the commands that create users and rooms.
 func directory(users, rooms int) []chat.Request {
 	out := []chat.Request{{Origin: trusted, Command: &chat.CreateCategory{ID: category,
-		Info: event.CategoryInfo{Name: "Bench", Allowed: []event.Principal{"*"}, ChatHistory: true}}}}
+		Info: event.CategoryInfo{Name: "Bench", Allowed: []event.Principal{"*"}, ChatHistory: true, FileUpload: true}}}}
 	all := []event.Access{{Principal: chat.Everyone, Role: event.RoleMember}} // so the rooms are in every browser's list
 	for i := range rooms {
 		out = append(out, chat.Request{Origin: trusted, Command: &chat.CreateRoom{ID: roomID(i), Access: all, Info: event.RoomInfo{Name: fmt.Sprintf("Room %d", i),

@@ -25,6 +25,7 @@ const (
 	Views  = "views"  // projections; they are rebuilt from the log if they are missing
 	Search = "search" // search indexes; they are rebuilt too
 	Files  = "files"  // contents of uploaded files; missing ones are fetched from other nodes
+	Cache  = "cache"  // the compiled library that reads PDF files; it is compiled again if it is missing
 
 	ACME = "acme.json" // the account and the certificate of tls.acme; if it is missing, other nodes send it
 )

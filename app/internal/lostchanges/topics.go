@@ -21,7 +21,7 @@ var topics = map[string][]event.Kind{
 	"sign-out":    {event.KindSignedOut, event.KindTokenRevoked},
 	"role":        {event.KindAdminChanged, event.KindTokenIssued},
 	"supervision": {event.KindContentPolicySet, event.KindContentPolicyRemoved, event.KindSupervisionSet,
-		event.KindSupervisionRemoved},
+		event.KindSupervisionRemoved, event.KindFileReadingSet},
 	"barrier": {event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided, event.KindCrossingAsked,
 		event.KindCrossingApproved, event.KindCrossingEnded},
 	"erasure":               {event.KindMessagesRemoved, event.KindMessagesPurged, event.KindRoomRemoved},

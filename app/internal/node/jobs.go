@@ -77,6 +77,7 @@ func (n *Node) jobTable() []jobs.Job {
 		n.backups.Jobs(),
 		n.backupHistory.Jobs(),
 		n.files.Jobs(n.agent, n.archives.Delivered),
+		n.fileReadingJobs(),
 	)
 }
 

@@ -44,6 +44,7 @@ import (
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
+	"parley/internal/front/filereader"
 	"parley/internal/front/httpd/proxies"
 	"parley/internal/storage/destination"
 	"parley/log"
@@ -129,6 +130,7 @@ type parts struct {
 	comparer *compare.Comparer
 	backups  *backup.Schedule // nil: none is configured
 
+	fileReader    *filereader.Reader
 	deletion      *deletion.Guard
 	backupHistory *backup.History
 	destinations  *destination.Guard

@@ -17,6 +17,7 @@ import (
 	"parley/app/internal/node/compare"
 	"parley/app/internal/node/delegation"
 	"parley/app/internal/node/directories"
+	"parley/app/internal/node/filereading"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/tracing"
 	"parley/app/internal/node/views"
@@ -25,6 +26,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
+	"parley/internal/front/filereader"
 	"parley/internal/front/httpd/proxies"
 	"parley/internal/storage/destination"
 	"parley/log"
@@ -166,6 +168,9 @@ func (n *Node) openFiles() error {
 	c.PausedSince = n.pausedSince
 	c.Now = func() time.Time { return n.timing.clock().UTC() }
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
+	cache := filepath.Join(n.cfg.Data, datadir.Cache)
+	n.fileReader = filereader.New(filereader.Config{CacheDir: cache, Logger: n.logger})
+	n.registry.MustRegister(filereading.Metrics{List: n.views.Files.Rows})
 	n.files = files.New(c)
 	return nil
 }

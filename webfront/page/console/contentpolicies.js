@@ -2,6 +2,7 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
+import { fileReadingCard } from "./filereading.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
@@ -64,12 +65,13 @@ const columns = [
 async function showList({ main, signal }) {
   const add = may("supervision.change") && el("a", { class: "button main", href: href([path, "new"]) }, "New policy");
   main.append(heading("Content policies", "Words, phrases and patterns that flag, warn of or block a text.", add));
-  const policies = await get("/content-policies", {}, signal);
+  const [policies, reading] = await Promise.all(["/content-policies", "/file-reading"].map((p) => get(p, {}, signal)));
   const advice = "A policy checks what people write, in every client. You can try it on the past first.";
   main.append(
     policies.length > 0
       ? table("Content policies", columns, policies)
       : empty("letters", "There are no content policies", advice),
+    fileReadingCard(reading),
   );
 }
 

@@ -136,7 +136,7 @@ const adminRoutesWithoutContent = `
 	/approvals/{approval}/approve POST; /second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
 	/users/{user}/second-factor-link POST; /device-passwords GET POST DELETE; /keys/secrets GET; /single-sign-on GET;
 	/users/{user}/accept-groups POST; /users/{user}/binding DELETE; /users/{user}/profile DELETE; /searches/erase POST;
-	/users/{user}/erase POST`
+	/users/{user}/erase POST; /file-reading GET POST DELETE`
 
 // adminArguments has the query, or a blank and the body, of the admin API's routes that need one.
 var adminArguments = map[string]string{

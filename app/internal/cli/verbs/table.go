@@ -33,6 +33,7 @@ func Groups() []Group {
 		{"config", "Limits of the pool, and configuration files of nodes"}, {"compliance", "Archive all rooms as XML, with the settings of Microsoft's Persistent Chat Server"},
 		{"endpoint", "Additional SIP addresses of the pool, for older clients"}, {"admin", "Administrators and their roles"},
 		{"admin token", "Tokens with which administrators sign in"}, {"pool servers", "Which nodes take new connections"},
+		{"pool file-reading", "Whether the pool reads the contents of files, for search and content policies"},
 	}
 }
 
@@ -667,6 +668,7 @@ func buildTable() []Verb {
 	all = slices.Concat(all, supervisions(), reviews(), userShortcuts(), retentions())
 	all = append(all, secondFactors()...)
 	all = append(all, devicePasswords()...)
+	all = append(all, fileReading()...)
 	return explained(all)
 }
 
