@@ -18,7 +18,7 @@ const maxScreenings = 3
 // finishUpload stores and records a file that has arrived. A file that a content policy blocks is never stored.
 func (c *call) finishUpload(k files.Key, name string, id event.CommandID) (files.Content, chat.Outcome, error) {
 	fs := c.front.cfg.Files
-	content, err := fs.Check(c.r.Context(), k, name)
+	content, err := fs.Inspect(c.r.Context(), k, name)
 	if err != nil {
 		return content, chat.Outcome{}, err
 	}

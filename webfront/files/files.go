@@ -238,8 +238,8 @@ func (s *Service) complete(k Key) (*upload, error) {
 	return u, nil
 }
 
-// Check is the first half of Finish: it checks the type of a file and scans it, but does not store it.
-func (s *Service) Check(ctx context.Context, k Key, name string) (Content, error) {
+// Inspect is the first half of Finish: it checks the type of a file and scans it, but does not store it.
+func (s *Service) Inspect(ctx context.Context, k Key, name string) (Content, error) {
 	u, err := s.complete(k)
 	if err != nil {
 		return Content{}, err
