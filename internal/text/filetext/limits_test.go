@@ -54,6 +54,7 @@ func TestBadInputIsBounded(t *testing.T) {
 		"many parts":       "Subject: first\nContent-Type: multipart/mixed; boundary=b\n\n" + strings.Repeat("--b\n", 1e5),
 		"long text":        "first " + strings.Repeat("ü", MaxText),
 		"long PDF":         "%PDF-1.7\nfirst " + strings.Repeat("ü", MaxText),
+		"nested RTF":       `{\rtf1 first` + strings.Repeat("{", 1<<20),
 		"endless HTML tag": "<p>first<a " + strings.Repeat("a", 2*maxToken),
 	} {
 		var before, after runtime.MemStats
@@ -74,7 +75,7 @@ func TestBadInputIsBounded(t *testing.T) {
 func TestUnpackingIsLimitedForAllPartsTogether(t *testing.T) {
 	padded := docx(strings.Repeat("<a/>", 10_000) + line(run("words")))
 	content := docx(line(run("first")), "1.docx", padded, "2.docx", padded, "3.docx", padded)
-	r := &reading{allowance: &allowance{bytes: 100_000, parts: maxParts}, text: text{limit: MaxText}}
+	r := &reading{allowance: &allowance{bytes: 500_000, parts: maxParts}, text: text{limit: MaxText}}
 	r.file(io.NewSectionReader(strings.NewReader(content), 0, int64(len(content))), "")
 	if got := r.result(); got != (Result{Partial, "first\nwords\nwords"}) {
 		t.Errorf("%+v", got)

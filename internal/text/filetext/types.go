@@ -131,11 +131,30 @@ func (r *reading) plain(source, extension string) {
 
 func (r *reading) rtfFile(content *io.SectionReader) {
 	source, _ := r.load(content, content.Size(), maxMarkup)
-	r.text.line(rtf.Words(string(source)))
+	r.text.line(rtf.Words(string(r.clip(source, shallowLength(source)))))
 	r.pictures = bytes.Contains(source, []byte(`\pict`))
 	if bytes.Contains(source, []byte(`\objdata`)) {
 		r.miss(OtherType)
 	}
+}
+
+// shallowLength returns the length of RTF up to the first group that is nested too deeply.
+func shallowLength(source []byte) int {
+	depth := 0
+	for i := 0; i < len(source); i++ {
+		switch source[i] {
+		case '\\':
+			i++
+		case '{':
+			depth++
+		case '}':
+			depth = max(0, depth-1)
+		}
+		if depth > maxDepth {
+			return i
+		}
+	}
+	return len(source)
 }
 
 func (r *reading) pdfFile(content *io.SectionReader) {

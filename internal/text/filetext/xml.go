@@ -11,6 +11,9 @@ import (
 const (
 	maxToken = 4 << 20 // bytes of one tag, or of the text between two tags
 	maxDepth = 1000    // elements inside each other
+
+	// tokenCost is charged to the allowance for each token, because many short tags take longer than a few long ones.
+	tokenCost = 8
 )
 
 // An element is an XML element. Names have no namespace, so that all versions of a format are read alike.
@@ -58,6 +61,7 @@ func (r *reading) walk(source io.Reader, v visitor) {
 	for err == nil && !r.text.full && len(open) <= maxDepth {
 		var token xml.Token
 		tokenBytes = maxToken
+		r.allowance.bytes -= tokenCost
 		token, err = decoder.RawToken()
 		switch token := token.(type) {
 		case xml.StartElement:
