@@ -67,8 +67,8 @@ func TestContentPoliciesCheckFiles(t *testing.T) {
 		t.Errorf("a user gets the file although its messages are hidden: %v", reply)
 	}
 
-	admin.Must(`PUT /content-policies/Accounts
-		{"action":"block","terms":["/ACC-\\d{6}/"],"files":true,"unreadable":"flag"}`)
+	admin.Must(`PUT /content-policies/Accounts {"action":"block","terms":[%q],"files":true,"unreadable":"flag"}`,
+		`/ACC-\d{6}/`)
 	for node := range pool.Nodes {
 		reply := upload(node, "list.csv", "zqblocked "+filler+"ACC-123456")
 		if reply.Status != http.StatusForbidden || !strings.Contains(reply.Text, "content_blocked") {
