@@ -45,8 +45,9 @@ func newFalcon(t *testing.T) *falcon {
 	admin(&chat.CreateUser{User: bob, Info: event.UserInfo{DisplayName: "Bob", Enabled: true}})
 	admin(&chat.CreateCategory{ID: adaptertest.General, Info: event.CategoryInfo{Name: "General",
 		Allowed: []event.Principal{chat.Everyone}, ChatHistory: true, FileUpload: true}})
-	admin(&chat.CreateRoom{ID: room, Info: event.RoomInfo{Name: "Lobby", Category: adaptertest.General,
-		Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}})
+	lobby := event.RoomInfo{Name: "Lobby", Category: adaptertest.General,
+		Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}
+	admin(&chat.CreateRoom{ID: room, Info: lobby})
 	f.do(alice, &chat.Join{Rooms: []event.RoomID{room}})
 	f.do(bob, &chat.Join{Rooms: []event.RoomID{room}})
 	say := func(word, emoji string) (ref event.MessageRef) {
@@ -70,6 +71,9 @@ func newFalcon(t *testing.T) *falcon {
 		return posted.Offset
 	}
 	f.listed = append(f.listed, say("canarya", "🐤").Offset)
+	lobby.Name, lobby.Topic, lobby.Description = "Foyer", "canary topic", "canary description"
+	current, _ := f.State().Room(room)
+	admin(&chat.ChangeRoom{ID: room, Info: lobby, Revision: current.Revision})
 	f.produced = append(f.produced, say("shown", "🚀").Offset, replace("shown"))
 	f.withheld = append(f.withheld, say("canaryb", "🐤").Offset)
 	f.listed = append(f.listed, replace("canary"))
@@ -151,7 +155,7 @@ func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 			if len(found) > 0 || shows(all, hashOf("canarya")) || shows(all, hashOf("canaryb")) {
 				t.Errorf("%s reveals %q, or the hash of a file", name, found)
 			}
-			wanted := []string{"shown text", "shown title", "shown name", "🚀"}
+			wanted := []string{"shown text", "shown title", "shown name", "🚀", "Foyer"}
 			if len(asked.People) == 0 {
 				wanted = append(wanted, "shown replacement", "download")
 			}
@@ -271,7 +275,7 @@ func TestTamperingWithACulledExport(t *testing.T) {
 			expect("an author is altered", x.withList(name, otherAuthor).findings(), name+": has the row")
 		}
 		expect("only the plan lists a message",
-			x.withProof(func(p *proof.Proof) { p.Case.Culling = &fewer }).findings(), culling.FileListed)
+			x.withProof(func(p *proof.Proof) { p.Case.Culling.Listed = fewer.Listed }).findings(), culling.FileListed)
 		expect("the plan is gone", x.withProof(func(p *proof.Proof) { p.Case.Culling = nil }).findings(),
 			proof.FileProof)
 		expect("the format is that of 0.6", x.withProof(func(p *proof.Proof) { p.UseFormat06() }).findings(),

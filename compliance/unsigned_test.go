@@ -242,6 +242,8 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.Culling.Withheld[0].Offset++ }, nil},
 		{"case.culling.withheld.reason", "another", culled, culledKey,
 			func(u unsigned) { u.Case.Culling.Withheld[0].Reason = "trade secret" }, nil},
+		{"case.culling.sealed_kinds", "none", culled, culledKey,
+			func(u unsigned) { u.Case.Culling.SealedKinds = nil }, nil},
 		{"case.culled_lists", "none", culled, culledKey, func(u unsigned) { u.Case.CulledLists = nil }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,

@@ -143,3 +143,10 @@ func (c *comparison) addSealed(e *event.Head) {
 		c.expectRow(name, row, fate == culling.IsWithheld)
 	}
 }
+
+// followSealed lets the scene follow a sealed event. A selection vouches for its names instead.
+func (c *comparison) followSealed(e *event.Head) {
+	if c.vouched == nil {
+		c.scene.Follow(e)
+	}
+}

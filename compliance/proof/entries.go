@@ -116,6 +116,7 @@ func (v *verifier) see(e event.Head) {
 	v.removals.add(&e)
 	v.withdrawn.add(&e)
 	v.losses.Follow(&e.Envelope)
+	v.orders.Follow(&e.Envelope)
 	v.leaps.follow(&e, r.Last)
 	r.SureUntil = v.leaps.sureUntil(v.proof)
 	if v.vouched == nil { // a selection has the parts of its removals in the file texts

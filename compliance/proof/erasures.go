@@ -13,9 +13,15 @@ import (
 
 // countErasure notes the cause of a selected message's erasure for the verdict.
 func (c *comparison) countErasure(e *event.Head) {
-	if m, ok := event.MessageOf(&e.Envelope); ok && c.proof.Case != nil && c.show == nil {
-		c.report.Said.erasures.Add(c.erasureOf(e), e.Room, c.scene.Room(e.Room), m.At)
+	if _, ok := event.MessageOf(&e.Envelope); ok && c.proof.Case != nil && c.show == nil {
+		c.addErasure(c.erasureOf(e), e)
 	}
+}
+
+func (c *comparison) addErasure(erasure verdict.Erasure, message *event.Head) {
+	m, _ := event.MessageOf(&message.Envelope)
+	erasure = c.orders.Explain(erasure, message.Offset, m.By)
+	c.report.Said.erasures.Add(erasure, message.Room, c.scene.Room(message.Room), m.At)
 }
 
 // countCulledErasure notes a listed or withheld message if it was erased. Otherwise a wipe would pass for "no hit".
@@ -31,9 +37,8 @@ func (c *comparison) countCulledErasure(e *event.Head) {
 		}
 	}
 	if isErased {
-		m, _ := event.MessageOf(&e.Envelope)
 		c.report.Said.culledErased++
-		c.report.Said.erasures.Add(erasure, e.Room, c.scene.Room(e.Room), m.At)
+		c.addErasure(erasure, e)
 	}
 }
 

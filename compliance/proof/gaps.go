@@ -169,6 +169,8 @@ func (l *gapList) addOmitted(r *Report) {
 	}
 }
 
+const searchesBeyond = "Searches whose words are withheld because they covered other rooms"
+
 func (l *gapList) addOmittedFromCase(r *Report) {
 	c, said := r.Case, &r.Said
 	for _, withheld := range c.Withheld {
@@ -176,7 +178,7 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 			"(room %s).", plain.Count(withheld.Messages, "message"), withheld.Room))
 	}
 	l.listCount(verdict.Withheld, said.WithheldOutside, "Other records withheld because they can quote such a room")
-	l.listCount(verdict.Withheld, said.Withheld, "Searches whose words are withheld because they covered other rooms")
+	l.listCount(verdict.Withheld, said.Withheld, searchesBeyond)
 	if c.Later != nil {
 		l.listCount(verdict.LeftOut, c.Later.Messages,
 			"Messages of this period omitted because they were imported later")

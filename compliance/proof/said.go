@@ -366,6 +366,10 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		c.sieve.NoteLinks(e.Offset, contents.Linked(&e.Envelope))
 	}
 	if c.show != nil {
+		if sealed {
+			c.followSealed(e)
+			return nil
+		}
 		if wanted {
 			err = c.show(e)
 		}
@@ -407,7 +411,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	if hasRecipients(c.proof.Format) {
 		c.crosscheck.Follow(e, true)
 	}
-	if !sealed { // no sealed event changes the scene
+	if sealed {
+		c.followSealed(e)
+	} else {
 		c.files.Add(e, lost)
 	}
 	for i := range entries {

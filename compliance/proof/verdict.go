@@ -183,8 +183,9 @@ func (r *Report) coverage() sentences {
 		"are any. Nor were content policies, blocked texts, verdicts, and the records that can name "+
 		"them: administrators' reads, refusals, reasons, approvals and legal holds, and group claims at sign-ins.")
 	if c := r.Case; c != nil {
-		out.addIf(len(c.OmittedKinds) > 0, "Some kinds of records were not selected, because they can reveal other "+
-			"rooms, withheld texts, legal holds or supervision. No message is of such a kind. proof.json lists them.")
+		out.addIf(len(c.OmittedKinds) > 0, "The export leaves out some records other than messages, such as users' "+
+			"settings, because they can reveal other rooms, withheld texts, legal holds or supervision. "+
+			"The field omitted_kinds in proof.json names their kinds.")
 		out.count(len(c.SealedPurges), "Erasures for which the export does not say why they spared some messages")
 	}
 	imported := 0
@@ -192,9 +193,11 @@ func (r *Report) coverage() sentences {
 		imported += n
 	}
 	out.count(imported, "Messages imported from another system, whose authors the server cannot confirm")
-	out.addIf(len(r.Said.Unshown) > 0, "This format cannot show "+r.Said.Unshown.Events()+".")
+	out.addIf(len(r.Said.Unshown) > 0, r.unshown())
 	return out
 }
+
+func (r *Report) unshown() string { return "This format cannot show " + r.Said.Unshown.Events() + "." }
 
 func (r *Report) casePeriod() string {
 	from, to := "the first record", "the export"

@@ -19,7 +19,16 @@ func (r *Report) verdict07() verdict.Verdict {
 	if r.Case == nil || r.Wall != nil || r.Supervision != nil {
 		return r.verdict06(r.gaps())
 	}
-	v := r.verdict06(r.withErasures(append(r.culledGaps(), r.gaps()...)))
+	gaps := r.withErasures(append(r.culledGaps(), r.gaps()...))
+	for i := range gaps {
+		if strings.HasPrefix(gaps[i].Text, searchesBeyond) { // lawyers take "withheld content" for privilege
+			gaps[i].Name = "omitted search words"
+		}
+	}
+	v := r.verdict06(gaps)
+	for i := range v.Selection {
+		v.Selection[i] = r.clarified(v.Selection[i])
+	}
 	v.Summary = strings.Join(strings.Fields(v.Summary+" "+r.completeness(&v)+" "+r.Said.erasures.Summary()), " ")
 	v.Selection = slices.Insert(v.Selection, 1, r.culledCoverage()...)
 	var vouched sentences
@@ -30,13 +39,32 @@ func (r *Report) verdict07() verdict.Verdict {
 	return v
 }
 
+// clarified returns a sentence about the selection, without what readers have misunderstood in its form of 0.6.
+func (r *Report) clarified(sentence string) string {
+	if unshown := r.Said.Unshown; sentence == r.unshown() {
+		out := sentences{sentence, "None of these is a message."}
+		out.addIf(unshown["joined"]+unshown["parted"] > 0,
+			"The kinds joined and parted mean that a device connected to a room or disconnected.")
+		out.addIf(unshown["marked"] > 0, "The kind marked is a user's own marker, such as how far they had read.")
+		return strings.Join(out, " ")
+	}
+	const inRooms = "received or read by them in rooms (%d)"
+	rooms := 0
+	for _, received := range r.Case.Received {
+		if !slices.Contains(r.Case.Conversations, received.Room) {
+			rooms++
+		}
+	}
+	return strings.Replace(sentence, fmt.Sprintf(inRooms, len(r.Case.Received)), fmt.Sprintf(inRooms, rooms), 1)
+}
+
 // completeness says that the gaps are all that is missing, if the proof shows that.
 func (r *Report) completeness(v *verdict.Verdict) string {
 	switch {
 	case !v.HasOnlyCountedGaps():
 		return ""
 	case len(r.Said.Unshown) > 0:
-		return "No other selected message is missing."
+		return "Nothing else is missing, except records that this format cannot show."
 	}
 	return "Nothing else is missing from what was selected."
 }
@@ -57,7 +85,10 @@ func (r *Report) withErasures(gaps gapList) gapList {
 }
 
 func (r *Report) culledGaps() (l gapList) {
-	said, ofOthers := &r.Said, verdict.Withheld
+	said, ofOthers := &r.Said, verdict.LeftOut
+	if said.WithheldMessages > 0 {
+		ofOthers = verdict.Withheld
+	}
 	if said.Listed > 0 {
 		ofOthers = verdict.Listed
 		l.list(verdict.Listed, fmt.Sprintf("Messages that are only listed, with author and time: %d (see %s). That "+
@@ -67,8 +98,8 @@ func (r *Report) culledGaps() (l gapList) {
 		l.list(verdict.Withheld, fmt.Sprintf("Messages that the sender withheld: %d (see %s). The proof cannot "+
 			"show that the stated reasons are right.", said.WithheldMessages, culling.FilePrivilegeLog))
 	}
-	l.listCount(ofOthers, said.Sealed,
-		"Other records without their content, such as searches and uploads, which can reveal such messages")
+	l.listCount(ofOthers, said.Sealed, "Topics, searches, uploads and other records whose content is left out, "+
+		"because it could quote a listed or withheld message")
 	return l
 }
 
@@ -82,7 +113,8 @@ func (r *Report) culledCoverage() (out sentences) {
 	if plan.Terms != "" {
 		out = append(out, "The terms: "+plain.Line(plan.Terms),
 			fmt.Sprintf("According to the server, each hit is produced with its versions, its thread, and %s on "+
-				"either side, within the selection, unless they are withheld.", plain.Count(plan.Around, "message")),
+				"either side, within the selection, unless they are withheld. The sender can have added single "+
+				"messages.", plain.Count(plan.Around, "message")),
 			"The contents of attachments were not searched for the terms.")
 	}
 	return out

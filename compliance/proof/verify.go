@@ -72,6 +72,7 @@ type verifier struct {
 	withdrawn  withdrawn
 	leaps      leaps
 	losses     verdict.LossFinder
+	orders     verdict.Orders
 
 	listsLosses bool // the case has the signature of SignLosses
 

@@ -83,6 +83,8 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 	routine := verdict.Erasure{At: exampleDay, RetentionDays: 30}
 	ordered := verdict.Erasure{At: 2 * exampleDay, By: "sip:eve@example.com"}
 	unsure := verdict.Erasure{At: 3 * exampleDay, By: event.NodePrincipal("n1"), Unsure: true}
+	carriedOut := verdict.Erasure{At: 2 * exampleDay, By: unsure.By}
+	carriedOut.Order = verdict.Order{At: exampleDay, By: ordered.By}
 	var lines []string
 	for _, c := range []struct {
 		plan     *culling.Plan
@@ -95,6 +97,8 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 		{&culling.Plan{}, Said{Messages: 1, WithheldMessages: 1, Sealed: 1, Erased: 1}, []verdict.Erasure{routine}},
 		{&culling.Plan{Terms: "falcon"}, Said{Messages: 2}, nil},
 		{nil, Said{Erased: 1, Unshown: contents.Kinds{"room_created": 2}}, []verdict.Erasure{unsure}},
+		{nil, Said{Erased: 1, Withheld: 1, Unshown: contents.Kinds{"joined": 2, "marked": 1}},
+			[]verdict.Erasure{carriedOut}},
 	} {
 		r := &Report{Case: &Case{Page: page.Format5, Culling: c.plan}, Said: c.said, vouchesForErasures: true}
 		r.signer, r.Said.Adapter, r.Said.Compared = "example.com+01234567", "csv", true
@@ -108,4 +112,16 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 		lines = slices.Concat(lines, []string{v.Summary}, v.GapTexts(), v.Selection, v.Vouched, []string{""})
 	}
 	expectWords(t, "testdata/page5/words.txt", lines)
+}
+
+func TestVerdictCountsADirectConversationOnce(t *testing.T) {
+	c := &Case{}
+	c.Conversations, c.Received = []event.RoomID{"direct"}, []ReceivedRoom{{Room: "desk"}, {Room: "direct"}}
+	selection := contents.Selection{People: []event.Principal{"ann"}, Conversations: c.Conversations,
+		Received: c.receivedRanges()}
+	r := &Report{Case: c, Said: Said{Selected: []Selected{{Only: selection.Describe(contents.NewScene())}}}}
+	const want = "direct conversations (1), or received or read by them in rooms (1)"
+	if got := strings.Join(r.verdict07().Selection, " "); !strings.Contains(got, want) {
+		t.Error(got)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/culling"
 	"parley/internal/export/culling/choose"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -18,10 +19,51 @@ import (
 // warnings reveal what messages say, so the request must be recorded even if it fails.
 func (p *Prover) cull(
 	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
-) (choose.Result, error) {
-	if !q.Culls() {
-		return choose.Result{}, nil
+) (chosen choose.Result, err error) {
+	if q.Culls() {
+		chosen, err = p.plan(ctx, messages, q, last)
+		if err != nil {
+			return chosen, err
+		}
 	}
+	warnOfNeedlessWithholding(messages, q)
+	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
+	return chosen, p.warnOfPrivileged(log, q, chosen.Plan)
+}
+
+// warnOfNeedlessWithholding counts the withheld rooms that the export would not have anyway.
+func warnOfNeedlessWithholding(messages *caseMessages, q *adminapi.CaseQuery) {
+	if outside := slices.DeleteFunc(slices.Clone(messages.Withheld), messages.isChosen); len(outside) > 0 {
+		q.Tell(fmt.Sprintf("withheld rooms that are not among the chosen rooms: %d. The export still names their "+
+			"GUIDs as withheld; to avoid that, do not withhold them", len(outside)))
+	}
+}
+
+// warnOfPrivileged names the produced messages that a legal hold marks as withheld. plan may be nil.
+func (p *Prover) warnOfPrivileged(log *cullingLog, q *adminapi.CaseQuery, plan *culling.Plan) error {
+	var marked []choose.Ref
+	for _, message := range q.Privileged {
+		if log.messages.isChosen(message.Room) && !slices.Contains(log.messages.Withheld, message.Room) {
+			marked = append(marked, choose.Ref{Room: message.Room, ID: message.MessageID})
+		}
+	}
+	inScope := log.messages.scopeTest()
+	produced, err := choose.Produced(log, marked, func(e *event.Envelope) bool {
+		inRange := e.Offset >= log.messages.Asked().First && e.Offset <= log.last
+		return inRange && inScope(e) && plan.Fate(e.Offset) == culling.IsProduced
+	})
+	if len(produced) > 0 {
+		q.Tell("this export produces messages that a legal hold marks to withhold: " +
+			nameMessages(p.Views.State(), produced) + ". To leave them out, export from that hold (--hold), " +
+			"or give --withhold-message")
+	}
+	return err
+}
+
+// plan is cull for an export with terms or withheld messages.
+func (p *Prover) plan(
+	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
+) (choose.Result, error) {
 	request := choose.Request{Terms: q.Filter, Around: q.Around, AsRead: q.AsRead, Last: last}
 	required, err := p.addNamedMessages(ctx, &request, q, messages.head)
 	if err != nil {
@@ -94,7 +136,8 @@ func cullingWarnings(state *chat.State, q *adminapi.CaseQuery, chosen *choose.Re
 	case chosen.Hits == 0:
 		warnings = append(warnings, "the terms find no message, so the export has only the marked ones")
 	case len(q.Terms.Unused()) > 0:
-		warnings = append(warnings, "no hit has these terms; check their spelling: "+firstOf(q.Terms.Unused()))
+		warnings = append(warnings, "no hit has these terms, because they are misspelled or the rest of the filter "+
+			"rules out their messages: "+firstOf(q.Terms.Unused()))
 	}
 	if len(chosen.Outside) > 0 {
 		warnings = append(warnings, "these marked messages are outside the people, rooms or period of the export: "+

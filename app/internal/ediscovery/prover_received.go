@@ -46,19 +46,29 @@ func (m *caseMessages) candidates(conditions ...auditindex.Any) auditindex.Candi
 
 // each visits the messages and uploads of the case up to an event. Without inScope, withheld rooms are among them.
 func (m *caseMessages) each(ctx context.Context, last event.Offset, visit func(*event.Envelope) error) error {
-	byOthers := m.ByOthers()
 	found := m.candidates(auditindex.People(m.People...), auditindex.Rooms(m.Rooms...))
-	found.Add(m.within(byOthers))
-	inScope := m.inScope
-	if inScope == nil {
-		inScope = func(e *event.Envelope) bool { return m.selects(e, byOthers) }
-	}
+	found.Add(m.within(m.ByOthers()))
+	inScope := m.scopeTest()
 	return found.Between(1, last).Skim(ctx, m.log, func(e *event.Envelope) error {
 		if !inScope(e) {
 			return nil
 		}
 		return visit(e)
 	})
+}
+
+// scopeTest returns inScope, or selects if that is nil.
+func (m *caseMessages) scopeTest() func(*event.Envelope) bool {
+	if m.inScope != nil {
+		return m.inScope
+	}
+	byOthers := m.ByOthers()
+	return func(e *event.Envelope) bool { return m.selects(e, byOthers) }
+}
+
+// isChosen reports whether a room is among those of the case, even if it is withheld.
+func (m *caseMessages) isChosen(room event.RoomID) bool {
+	return len(m.Rooms) == 0 || slices.Contains(m.Rooms, room)
 }
 
 // within returns the candidates among what others wrote.
@@ -76,8 +86,7 @@ func (m *caseMessages) selects(e *event.Envelope, byOthers recipients.Received) 
 	}
 	message, isMessage := event.MessageOf(e)
 	theirs := byOthers.Has(e.Room, e.Offset) || chosen(e.By, e.At) || isMessage && chosen(message.By, message.At)
-	inRooms := len(m.Rooms) == 0 || slices.Contains(m.Rooms, e.Room)
-	return theirs && inRooms && (!m.byPosting || m.period.Has(e, slices.Contains(m.People, e.By)))
+	return theirs && m.isChosen(e.Room) && (!m.byPosting || m.period.Has(e, slices.Contains(m.People, e.By)))
 }
 
 // leftOut counts the messages that the case would also have with rooms.

@@ -28,7 +28,7 @@ type CaseQuery struct {
 	// either side, and only lists the other messages. Empty: it produces all. These four fields need CaseVersion07.
 	Filter           string
 	Around           int
-	ProduceMessages  []CaseMessage // are produced like hits
+	ProduceMessages  []CaseMessage // are produced even if they are no hits
 	WithholdMessages []CaseMessage // are withheld with all versions, files and quotations, even if they are hits
 
 	// The server sets these.
@@ -42,6 +42,9 @@ type CaseQuery struct {
 	// before 0.7.
 	RevealedKinds *[]string
 	Terms         CaseTerms // the compiled Filter
+	// Privileged has the messages that an active legal hold marks as withheld, sorted by room. A Prover warns of those
+	// that it produces.
+	Privileged []event.Hit
 	// AsRead returns a stored text as its readers saw it. WithholdMessages needs it to find quotations.
 	AsRead func(text string, by event.Principal, offset event.Offset, at event.Time) string
 	// Warn, unless nil, gets what a Prover finds after it has begun, but before the first piece. See Tell.

@@ -23,6 +23,9 @@ type Plan struct {
 	// Listed has the messages that the export lists without their texts, unless they are in Withheld. See AllExcept.
 	Listed   Ranges     `json:"listed,omitempty"`
 	Withheld []Withheld `json:"withheld,omitempty"` // ascending
+
+	// SealedKinds has the kinds of events with other texts that can quote a message, such as topics. See Sieve.Seals.
+	SealedKinds []string `json:"sealed_kinds,omitempty"`
 }
 
 // Withheld is a message that an export withholds.

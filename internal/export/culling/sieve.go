@@ -9,8 +9,8 @@ import (
 // Sieve decides which events of its scope an export seals. The proof has the stored bytes of a sealed event, which show
 // who acted when and where. The export has neither its label nor its body, and no record of it.
 //
-// The rules are a part of the proof format. They look only at stored bytes, so that a verifier gets the same result.
-// Package omission leaves out the other texts that can quote a message. The nil Sieve seals nothing.
+// The rules are a part of the proof format. They look only at the plan and at stored bytes, so that a verifier gets the
+// same result. The nil Sieve seals nothing.
 type Sieve struct {
 	plan     *Plan
 	linkedAt map[event.FileID]event.Offset // the first produced message that links to each file
@@ -46,7 +46,7 @@ func (s *Sieve) Seals(e *event.Envelope) bool {
 	case *event.MessagesRemoved: // before format 0.3, its body can have the words of its search
 		return !e.Salted || s.ReplacesLacking(v)
 	}
-	return false
+	return slices.Contains(s.plan.SealedKinds, e.Kind().String())
 }
 
 // ReplacesLacking reports whether a removal may have put its text in the place of a message that is not produced.

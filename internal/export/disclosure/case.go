@@ -164,6 +164,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	if err := c.CheckPlan(ctx, log); err != nil {
 		return Written{}, err
 	}
+	c.Plan = sealingQuotingKinds(c.Plan)
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),

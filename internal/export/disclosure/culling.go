@@ -9,8 +9,10 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance"
+	"parley/compliance/proof/contents"
 	"parley/compliance/render"
 	"parley/internal/export/culling"
+	"parley/internal/text/textkinds"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -27,7 +29,29 @@ func (c *Case) CheckPlan(ctx context.Context, log Log) error {
 	if err := c.Plan.Check(); err != nil {
 		return chat.Refuse(chat.CodeInvalid, "cannot export: %v", err)
 	}
+	if contents.Describes(&c.Settings) {
+		return chat.Refuse(chat.CodeInvalid, "an export by terms or with withheld messages has no descriptions of "+
+			"rooms, because they can quote a message: leave out the option room_details")
+	}
 	return c.checkUnsalted(ctx, log)
+}
+
+// quotingKinds has the events with a text that could quote a listed or withheld message.
+var quotingKinds = textkinds.Events(func(k *textkinds.Kind) bool { return !k.InCulled })
+
+// sealingQuotingKinds returns a copy of a plan that seals quotingKinds, or nil if the plan is nil.
+func sealingQuotingKinds(plan *culling.Plan) *culling.Plan {
+	if plan == nil {
+		return nil
+	}
+	sealing := *plan
+	sealing.SealedKinds = nil
+	for _, kind := range quotingKinds {
+		if kind.Traits().Erases == event.No { // the sieve has its own rule for a removal
+			sealing.SealedKinds = append(sealing.SealedKinds, kind.String())
+		}
+	}
+	return &sealing
 }
 
 // listWriter writes the lists of a case with a plan.

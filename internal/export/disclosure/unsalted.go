@@ -22,6 +22,8 @@ type exposure struct {
 
 	events []event.Offset
 	files  map[event.FileID]*oldFile
+
+	hasLacking bool // a message so far is listed or withheld
 }
 
 // oldFile is a shared file with events that have its hash or extension in their stored bytes.
@@ -47,6 +49,18 @@ func (x *exposure) follow(e *event.Envelope, isInScope bool) {
 		}
 	case *event.Posted, *event.MessageImported:
 		x.followMessage(e, isInScope)
+	case *event.RoomCreated:
+		x.followRoom(&v.Info, e)
+	case *event.RoomChanged:
+		x.followRoom(&v.Info, e)
+	}
+}
+
+// followRoom notes a topic or description that is in the stored bytes, and could quote an earlier message.
+func (x *exposure) followRoom(info *event.RoomInfo, e *event.Envelope) {
+	isStored := !event.HasBody(e.Event, e.Salted) && info.Topic+info.Description != ""
+	if isStored && x.hasLacking {
+		x.events = append(x.events, e.Offset)
 	}
 }
 
@@ -67,6 +81,7 @@ func (x *exposure) followMessage(e *event.Envelope, isInScope bool) {
 		return
 	}
 	isProduced := fate == culling.IsProduced
+	x.hasLacking = x.hasLacking || !isProduced
 	if !isProduced && !e.Salted && !x.isSelection {
 		x.events = append(x.events, e.Offset)
 	}
@@ -105,7 +120,7 @@ func (c *Case) checkUnsalted(ctx context.Context, log Log) error {
 		files: map[event.FileID]*oldFile{}}
 	isInScope := c.ScopeTest()
 	kinds := auditindex.Kinds(event.KindPosted, event.KindMessageImported, event.KindFileUploaded,
-		event.KindFileDownloaded, event.KindMessagesRemoved)
+		event.KindFileDownloaded, event.KindMessagesRemoved, event.KindRoomCreated, event.KindRoomChanged)
 	err = asked.Index.Find(asked.First, c.Last, auditindex.All{kinds}).Skim(ctx, log, func(e *event.Envelope) error {
 		x.follow(e, isInScope(e))
 		return nil
@@ -116,7 +131,7 @@ func (c *Case) checkUnsalted(ctx context.Context, log Log) error {
 	}
 	nextStep := "Choose a later --since"
 	if !asked.SelectedOnly {
-		nextStep += ", or export with --selected-only, which can hide old texts but not old files"
+		nextStep += ", or export with --selected-only, which can hide old messages but not old files or topics"
 	}
 	return chat.Refuse(chat.CodeInvalid, "cannot list or withhold what was stored before format 0.3: its hashes have "+
 		"no salt, so the receiver could test a guess of a text or a file. The events in the audit log are: %s. %s",

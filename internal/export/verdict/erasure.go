@@ -21,6 +21,44 @@ type Erasure struct {
 
 	// Unsure says that the proof leaves open whether this removal or another one erased the text.
 	Unsure bool `json:"-"`
+	// Order is that of `user erase` which a node has carried out, if the proof has it.
+	Order Order `json:"-"`
+}
+
+// Order says who ordered the erasure of a person's texts, and when.
+type Order struct {
+	At event.Time
+	By event.Principal
+}
+
+// Orders has the events of a proof that order the erasure of a person's texts, ascending.
+type Orders []event.Envelope
+
+// Follow takes the next event of a proof.
+func (all *Orders) Follow(e *event.Envelope) {
+	if e.Kind() == event.KindErasureOrdered {
+		*all = append(*all, *e)
+	}
+}
+
+// Explain adds to a node's erasure of a message the first order that covers the message. It adds none if the orders
+// are for several owners of the author's address.
+func (all Orders) Explain(e Erasure, message event.Offset, author event.Principal) Erasure {
+	if isPerson(e.By) || e.IsRoutine() {
+		return e
+	}
+	explained, person := e, event.UserID("")
+	for i := range all {
+		order := all[i].Event.(*event.ErasureOrdered)
+		switch {
+		case order.User.Unparked() != author.Unparked() || order.UpTo < message || all[i].At > e.At:
+		case explained.Order.At == 0:
+			explained.Order, person = Order{At: all[i].At, By: all[i].By}, order.Person
+		case order.Person != person:
+			return e
+		}
+	}
+	return explained
 }
 
 // ErasureBy returns the erasure by an event that removes or purges messages.
@@ -70,6 +108,7 @@ type erasureCause struct {
 	by            event.Principal
 	day           string
 	unsure        bool
+	order         Order
 }
 
 type erasureGroup struct {
@@ -87,7 +126,7 @@ func (all *Erasures) Add(e Erasure, room event.RoomID, roomName string, posted e
 	}
 	cause := erasureCause{retentionDays: e.RetentionDays}
 	if !e.IsRoutine() {
-		cause = erasureCause{by: e.By, day: e.At.UTC().Format(time.DateOnly), unsure: e.Unsure}
+		cause = erasureCause{by: e.By, day: e.At.UTC().Format(time.DateOnly), unsure: e.Unsure, order: e.Order}
 	}
 	if all.groups == nil {
 		all.groups = map[erasureCause]*erasureGroup{}
@@ -180,9 +219,9 @@ func (g *erasureGroup) sentence() string {
 			plain.Count(g.retentionDays, "day"), what)
 	case g.unsure:
 		return fmt.Sprintf("Possibly not routine: %s may have erased %s The proof does not show which of several "+
-			"removals took effect.", eraser(g.by), what)
+			"removals took effect.", g.eraser(), what)
 	}
-	return fmt.Sprintf("Not routine: %s erased %s", eraser(g.by), what)
+	return fmt.Sprintf("Not routine: %s erased %s", g.eraser(), what)
 }
 
 // earlierErasures sums up the groups that get no sentence of their own.
@@ -191,7 +230,7 @@ func earlierErasures(groups []*erasureGroup) string {
 	var people []string
 	for _, group := range groups {
 		messages, erased = messages+group.messages, widened(erased, group.erased.Since)
-		people = append(people, eraser(group.by))
+		people = append(people, group.eraser())
 	}
 	slices.Sort(people)
 	format := "Not routine: %d more messages were erased %s, by %s."
@@ -202,11 +241,15 @@ func earlierErasures(groups []*erasureGroup) string {
 }
 
 // eraser names who removed messages. A node does that only to complete the erasure of a person's data.
-func eraser(by event.Principal) string {
-	if !isPerson(by) {
-		return "the server (on an administrator's earlier order)"
+func (c *erasureCause) eraser() string {
+	switch {
+	case isPerson(c.by):
+		return plain.Quote(c.by.Address())
+	case c.order.At != 0:
+		who := plain.Quote(c.order.By.Address())
+		return fmt.Sprintf("the server (as %s had ordered on %s)", who, Moment(c.order.At))
 	}
-	return plain.Quote(by.Address())
+	return "the server (on an administrator's earlier order)"
 }
 
 func (g *erasureGroup) roomNames() string {

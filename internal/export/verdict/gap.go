@@ -16,6 +16,8 @@ type Gap struct {
 	Partial bool    `json:"partial" doc:"the gap makes the result proven in part"`
 	// Line is the clause that programs read from parley-verify for a partial gap.
 	Line string `json:"-"`
+	// Name, unless empty, replaces the words for Kind in the summary.
+	Name string `json:"-"`
 }
 
 // GapKind is the cause of a gap.
@@ -93,7 +95,7 @@ func (v *Verdict) Conclude(shown, whole string) {
 		} else if v.Result == ProvenInPart { // the remaining gaps do not limit the proof
 			break
 		}
-		if name := cmp.Or(gapNames[gap.Kind], string(gap.Kind)); !slices.Contains(names, name) {
+		if name := cmp.Or(gap.Name, gapNames[gap.Kind], string(gap.Kind)); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

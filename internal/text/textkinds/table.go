@@ -27,19 +27,19 @@ var (
 	Messages = declare(Kind{
 		Name:   "messages",
 		Fields: Fields{event.KindPosted: "Text RTF Title", event.KindMessageImported: "Text RTF Title"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage,
+		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage, InCulled: true,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FileNames = declare(Kind{
 		Name:   "file names and links",
 		Fields: Fields{event.KindPosted: "Links.Name Links.URI", event.KindMessageImported: "Links.Name Links.URI"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage,
+		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage, InCulled: true,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FileExtensions = declare(Kind{
 		Name:   "file extensions",
 		Fields: Fields{event.KindFileUploaded: "Extension", event.KindFileDownloaded: "Extension"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched,
+		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched, InCulled: true,
 		Erased: Never, Stays: "proofs identify a file by its hash and extension",
 	})
 	FileContents = declare(Kind{
@@ -51,13 +51,13 @@ var (
 	Reactions = declare(Kind{
 		Name:   "reactions",
 		Fields: Fields{event.KindReacted: "Emoji", event.KindMessageImported: "Reactions.Emoji"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched,
+		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched, InCulled: true,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Replacements = declare(Kind{
 		Name:   "replacement texts",
 		Fields: Fields{event.KindMessagesRemoved: "Text"},
-		Owner:  Organisation, SeenBy: RoomReaders, Searched: AsMessage,
+		Owner:  Organisation, SeenBy: RoomReaders, Searched: AsMessage, InCulled: true,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom, Stays: ofOrganisation,
 	})
 	RoomNames = declare(Kind{
@@ -65,7 +65,7 @@ var (
 		Fields: Fields{
 			event.KindRoomCreated: "Info.Name", event.KindRoomChanged: "Info.Name", event.KindRoomRemoved: "Name",
 		},
-		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText,
+		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText, InCulled: true,
 		Erased: Never, Stays: "archives and proofs identify rooms by them",
 	})
 	Topics = declare(Kind{
@@ -89,7 +89,7 @@ var (
 			event.KindUserCreated: "Info", event.KindUserChanged: "Info", event.KindUserRenamed: "Info",
 			event.KindFormerAddressImported: "DisplayName", event.KindMessageImported: "AuthorName",
 		},
-		Owner: Account, SeenBy: Colleagues, Searched: NotSearched,
+		Owner: Account, SeenBy: Colleagues, Searched: NotSearched, InCulled: true,
 		Erased: Never, Stays: "information barriers and proofs identify people by them",
 	})
 	SearchWords = declare(Kind{

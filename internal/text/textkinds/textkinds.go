@@ -21,6 +21,9 @@ type Kind struct {
 	Searched Search
 	// Exported follows from what its events reveal (event.KindTraits.Reveals), unless the row says NotExported.
 	Exported Export
+	// InCulled says that an export by terms or with withheld messages has the text, because it is a name or a part of a
+	// produced message. All other texts could quote a message that the export lacks.
+	InCulled bool
 	// QuotesRooms and RevealedBy remain for programs of release 0.6. Exports follow event.KindTraits.Reveals instead.
 	QuotesRooms bool         // the text is outside rooms, and can name or quote any room
 	RevealedBy  []event.Kind // further events from which a reader can infer the text

@@ -154,7 +154,7 @@ func checkLine(tokens []token) error {
 	if len(tokens) > 1 && isQuoted(tokens[0]) && isQuoted(tokens[len(tokens)-1]) && !hasKind(tokens, operatorToken) {
 		return errors.New("the line has several phrases in quotes; put AND or OR between them")
 	}
-	return checkTokens(tokens)
+	return checkTokens(tokens, operatorsWithNear)
 }
 
 // innerWord returns the first token between two others that is one of some words in any case, and no operator.

@@ -37,20 +37,25 @@ var (
 //
 // A text without AND, OR and NOT means what AllOf says. Recorded searches are read again with this function, so the
 // meaning of a query that it accepts must not change.
-func Parse(text string, part Part) (Query, error) { return parse(text, scan(text), part) }
+func Parse(text string, part Part) (Query, error) {
+	return parse(text, scan(text), part, "AND, OR or NOT")
+}
 
 // ParseWithNear is Parse with the operator NEAR/5, which binds most tightly. Query.Finds takes it for AND, so the
 // caller must check the distance.
 func ParseWithNear(text string, part Part) (Query, error) {
-	return parse(text, scanWithNear(text), part)
+	return parse(text, scanWithNear(text), part, operatorsWithNear)
 }
 
-func parse(text string, tokens []token, part Part) (Query, error) {
+const operatorsWithNear = "AND, OR, NOT or NEAR/5"
+
+// parse names the operators in its errors.
+func parse(text string, tokens []token, part Part, operators string) (Query, error) {
 	plain := AllOf(text, part)
 	if plain.Size() == 0 {
 		return plain, nil
 	}
-	if err := checkTokens(tokens); err != nil {
+	if err := checkTokens(tokens, operators); err != nil {
 		return Query{}, err
 	}
 	if EndsInBrackets(text) {
@@ -83,13 +88,13 @@ func parse(text string, tokens []token, part Part) (Query, error) {
 func isPunctuation(t token) bool { return t.kind == termToken && len(leaves(t.text, Whole)) == 0 }
 
 // checkTokens refuses the tokens that no query can have.
-func checkTokens(tokens []token) error {
+func checkTokens(tokens []token, operators string) error {
 	for _, t := range tokens {
 		switch t.kind {
 		case openQuote:
 			return errOpenQuote
 		case foreignToken:
-			return fmt.Errorf("%s is not an operator of this search; use AND, OR or NOT, %s", t.text, orQuote)
+			return fmt.Errorf("%s is not an operator of this search; use %s, %s", t.text, operators, orQuote)
 		case termToken:
 			parts := strings.FieldsFunc(t.text, invisible)
 			if i := slices.IndexFunc(parts, isOperator); i >= 0 && !strings.ContainsFunc(t.text, isQuote) {

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/internal/admin/objects"
 	"parley/internal/views/auditindex"
@@ -53,6 +56,35 @@ func (d *Desk) Matter(ctx context.Context, hold *holds.Hold) (objects.Matter, er
 	return matter, nil
 }
 
+// MarkedToWithhold returns the messages that any active legal hold marks as withheld, sorted by room and id.
+func (d *Desk) MarkedToWithhold(ctx context.Context) (messages []event.Hit, err error) {
+	byHold := map[string]markedMessages{}
+	err = d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
+		set, ok := e.Event.(*event.HoldMarksSet)
+		if !ok {
+			return nil
+		}
+		if hold, exists := d.State.Holds().Hold(set.Hold); exists && !hold.Released && e.Offset >= hold.Since {
+			if byHold[hold.Name] == nil {
+				byHold[hold.Name] = markedMessages{}
+			}
+			byHold[hold.Name].apply(e, set)
+		}
+		return nil
+	}, auditindex.All{auditindex.Kinds(event.KindHoldMarksSet)})
+	for _, marks := range byHold {
+		for message, mark := range marks {
+			if mark.Mark != event.HoldMarkProduce {
+				messages = append(messages, message)
+			}
+		}
+	}
+	slices.SortFunc(messages, func(x, y event.Hit) int {
+		return cmp.Or(cmp.Compare(x.Room, y.Room), cmp.Compare(x.MessageID, y.MessageID))
+	})
+	return slices.Compact(messages), err
+}
+
 type markedMessages map[event.Hit]objects.MarkInMatter
 
 func (marks markedMessages) apply(e *event.Envelope, set *event.HoldMarksSet) {
@@ -79,8 +111,31 @@ func (d *Desk) exportOfMatter(e *event.Envelope) (objects.MatterExport, error) {
 	if err != nil {
 		return export, err
 	}
-	if read, ok := record.Event.(*event.AdminRead); ok {
-		export.Purpose, export.Terms = read.Purpose, read.Scope().Words
+	read, ok := record.Event.(*event.AdminRead)
+	if !ok {
+		return export, nil
+	}
+	export.Purpose = read.Purpose
+	if offset := termsRecordOf(read); offset != 0 {
+		record, err = d.event(offset)
+		if err != nil {
+			return export, err
+		}
+	}
+	if terms, ok := record.Event.(*event.AdminRead); ok {
+		export.Terms = terms.Scope().Words
 	}
 	return export, nil
+}
+
+// TermsRecord stands for the terms in the recorded query of an eDiscovery export. Its value is the offset of an earlier
+// record that has them, so that a removal can erase the terms and keep the export's purpose and people.
+const TermsRecord = "terms_in_event"
+
+// termsRecordOf returns the value of TermsRecord in the record of an export, or 0.
+func termsRecordOf(read *event.AdminRead) event.Offset {
+	_, rawQuery, _ := strings.Cut(read.Filter, "?")
+	query, _ := url.ParseQuery(rawQuery) // the server has encoded it
+	offset, _ := strconv.ParseUint(query.Get(TermsRecord), 10, 64)
+	return event.Offset(offset)
 }

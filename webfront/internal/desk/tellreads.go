@@ -77,6 +77,13 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 	if scope.Name != "" {
 		what += " " + quoted(scope.Name)
 	}
+	if scope.Route == "/case" || scope.Route == "/case/zip" {
+		if !scope.Messages { // another record follows unless the export is refused
+			what = "Asked for an eDiscovery export"
+		} else if termsRecordOf(read) != 0 {
+			what += " by terms"
+		}
+	}
 	what += sought(scope.Words, e.Erased)
 	if len(scope.People) > 0 {
 		what += ", about " + t.people(scope.People, e.At)

@@ -11,6 +11,7 @@ import (
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/export/culling"
 )
 
@@ -49,7 +50,7 @@ func TestCulledExport(t *testing.T) {
 	options := []string{"case", "export", "--filter", terms, "--around", "1", "--withhold-message", withheld}
 	out := filepath.Join(t.TempDir(), "falcon.zip")
 	made := pool.MustRun(append(options, "--out", out)...)
-	checkContains(t, "the warnings", made.Stderr, `spelling: "perigrine"`+"\n", `"Deal/4", "Deal/5"`)
+	checkContains(t, "the warnings", made.Stderr, `messages: "perigrine"`+"\n", `"Deal/4", "Deal/5"`)
 	if verdict := pool.Verify(out); !verdict.OK() {
 		t.Errorf("parley-verify: %v", verdict)
 	}
@@ -88,6 +89,8 @@ func TestCulledExport(t *testing.T) {
 		"is empty":                   {"--filter", ""},
 		"no word to find":            {"--filter", "..."},
 		"in the filter":              {"--filter", "(falcon OR kite"},
+		"NOT is no operator":         {"--filter", "FALCON NOT LUNCH"},
+		"NOT or NEAR/5":              {"--filter", "falcon w/5 lunch"},
 		"needs a filter":             {"--around", "3"},
 		"needs parley-verify 0.7":    {"--filter", "falcon", "--for-verifier", "0.6"},
 	} {
@@ -115,6 +118,86 @@ func TestCulledExport(t *testing.T) {
 	before := pool.Head()
 	admin.Do("GET /case/count?filter=airship")
 	checkContains(t, "the record of a refused count", fmt.Sprint(pool.Events(before, "kind=admin_read")), "airship")
+}
+
+// newMatter returns a room with three messages of Bob under the hold Matter, which marks the first one to withhold.
+func newMatter(t *testing.T) *textRoom {
+	r := newTextRoom(t, 1)
+	advice := r.post(r.bob, "falcon advice")
+	r.post(r.bob, "falcon card "+card)
+	r.asAlice(`POST %s/posts {"key":"reply","text":"falcon reply","reply_to":%d,"thread_only":true}`, r.path, advice)
+	r.officer.Must(`PUT /holds/Matter {"user_uri":["alice","bob"]}`)
+	r.officer.Must(`PUT /holds/Matter/terms {"terms":"falcon"}`)
+	r.officer.Must(`POST /holds/Matter/marks {"room":"Desk","message_id":1,"mark":"withhold","reason":"advice"}`)
+	return r
+}
+
+func TestExportWarnsOfMessagesMarkedToWithhold(t *testing.T) {
+	t.Parallel()
+	r := newMatter(t)
+	warns := func(request string) bool {
+		return strings.Contains(warningsOf(r.officer.Must("GET %s", request)), `marks to withhold: "Desk/1"`)
+	}
+	for query, want := range map[string]bool{
+		"user=hold:Matter": true, "room=Desk&version=6": true, "filter=advice&around=0": true,
+		"hold=Matter": false, "user=alice": false, "filter=card&around=0": false, "withhold_room=Desk": false,
+	} {
+		for _, route := range []string{"/case/zip?", "/case?format=csv&", "/case/count?"} {
+			if got := warns(route + query); got != want {
+				t.Errorf("%s%s warns: %t", route, query, got)
+			}
+		}
+	}
+	pages := pooltest.Decoded(t, r.officer.Must("GET /case/zip?hold=Matter&version=7").Text)
+	checkContains(t, "the pages", pages, "Answers message 1, which is withheld", "Shown only in its thread")
+	r.officer.Must("DELETE /holds/Matter")
+	if warns("/case/zip?room=Desk") {
+		t.Error("the marks of a released hold cause a warning")
+	}
+	r.officer.Must(`POST /rooms {"name":"Other","category":"Texts"}`)
+	checkContains(t, "the warnings", warningsOf(r.officer.Must("GET /case/zip?room=Desk&withhold_room=Other")),
+		"not among the chosen rooms: 1")
+}
+
+func TestRecordOfAnExportByTerms(t *testing.T) {
+	t.Parallel()
+	r := newMatter(t)
+	activity := func() string { return r.officer.Must("GET /activity?about=looks").Text }
+	r.officer.Do("GET /case/zip?filter=zeppelin")
+	r.officer.Do("GET /case/zip?withhold_message=Desk/99=advice")
+	if got := activity(); strings.Contains(got, "Made an") || !strings.Contains(got, "export for “zeppelin”") {
+		t.Errorf("refused exports are recorded as %s", got)
+	}
+	const privilegedRead = `"way":"administrator"`
+	if readers := r.officer.Must("GET %s/readers?id=2", r.path).Text; strings.Contains(readers, privilegedRead) {
+		t.Errorf("a refused export makes a reader: %s", readers)
+	}
+
+	r.officer.Must("GET /case/zip?hold=Matter&purpose=Request113")
+	matter := func() objects.MatterExport {
+		return pooltest.Decode[objects.Matter](t, r.officer.Must("GET /holds/Matter/matter")).Exports[0]
+	}
+	if export := matter(); export.Terms != "falcon" || export.Purpose != "Request113" {
+		t.Errorf("the hold lists %+v", export)
+	}
+	checkContains(t, "the readers", r.officer.Must("GET %s/readers?id=2", r.path).Text, privilegedRead)
+	r.officer.Must("DELETE /holds/Matter")
+	r.officer.Must(`POST %s/messages/remove?reason=card {"id":2,"remove":true}`, r.path)
+	pooltest.Until(t, "the erasure of the terms", func() bool { return matter().Terms == "" })
+	if export := matter(); export.Purpose != "Request113" {
+		t.Errorf("after the removal the hold lists %+v", export)
+	}
+	checkContains(t, "the activity", activity(), "Made an eDiscovery export by terms, about ", "Request113")
+}
+
+func TestVerdictNamesWhoOrderedAnErasure(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	r.post(r.alice, "mine")
+	r.eraseAlice()
+	zipped := r.officer.Must("GET /case/zip?version=7&room=Desk").Text
+	got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
+	checkContains(t, "the gaps", strings.Join(got.GapTexts(), " "), `the server (as "admin:boss" had ordered on `)
 }
 
 func checkContains(t *testing.T, what, text string, parts ...string) {

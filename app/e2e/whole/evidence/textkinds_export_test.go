@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -41,6 +42,35 @@ func (r *textRoom) checkExports() {
 		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
 			return k.Exported == textkinds.Always
 		})
+	}
+}
+
+// An export by terms or with withheld messages has no text but names and the parts of produced messages.
+func TestEveryKindOfTextInCulledExports(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	r.plantAll()
+	withhold := fmt.Sprintf("&withhold_message=Desk/%d=advice", r.post(r.bob, "privileged"))
+	everyMessage := "&filter=privileged&around=1000"
+	for _, query := range []string{
+		"format=jsonl" + withhold, "format=csv&selected_only=true" + withhold, "format=jsonl" + everyMessage,
+	} {
+		zipped := r.officer.Must("GET /case/zip?%s", query).Text
+		if got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile)); got.Result != verdict.Proven {
+			t.Errorf("%s: %+v", query, got)
+		}
+		stored, files := r.storedWords(), pooltest.Decoded(t, zipped)
+		for _, kind := range textkinds.All() {
+			want := slices.ContainsFunc(stored[kind], func(k *textkinds.Kind) bool { return k.InCulled })
+			isNeeded := kind != textkinds.RoomNames && kind != textkinds.Identities
+			if got := strings.Contains(files, wordOf(kind)); got && !want || want && isNeeded && !got {
+				t.Errorf("%s has %s: %t", query, kind.Name, got)
+			}
+		}
+	}
+	refused := r.officer.Do("GET /case/zip?format=lyncxml&option=room_details=true%s", withhold)
+	if refused.OK() || !strings.Contains(refused.Text, "room_details") {
+		t.Errorf("an export with the descriptions of rooms has the status %d", refused.Status)
 	}
 }
 

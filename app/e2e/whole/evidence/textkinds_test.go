@@ -43,9 +43,11 @@ func TestEveryKindOfText(t *testing.T) {
 
 func (r *textRoom) plantAll() {
 	for _, kind := range textkinds.All() {
-		if plant := planters[kind]; plant != nil {
-			plant(r, wordOf(kind))
+		plant := planters[kind]
+		if plant == nil { // TestEveryKindOfTextHasAPlanter says so
+			continue
 		}
+		plant(r, wordOf(kind))
 		r.closeItems("seen") // an open item delays erasures
 		if r.storedWords().isErased(kind) {
 			r.t.Fatalf("no planter has stored a word in %s", kind.Name)

@@ -79,6 +79,7 @@ type room struct {
 	pages    []span
 	entries  []entry // of the unfinished page
 	weight   int
+	omitted  *omissions // nil: it has no listed or withheld message
 }
 
 // version is a correction or a withdrawal.
@@ -182,7 +183,7 @@ func (b *Book) learnMessage(r *room, x *contents.Entry, m *event.ChatMessage, fi
 func (b *Book) Begin(nameOf func(event.RoomID) string, put func(name string, b []byte) error) {
 	b.nameOf, b.put = nameOf, put
 	for _, r := range b.rooms {
-		r.name = b.roomName(r.id)
+		r.name, r.omitted = b.roomName(r.id), b.omitted[r.roomKey]
 		if r.restorations > 0 {
 			r.name += fmt.Sprintf(" (restored by event %d)", b.Restored[r.id][r.restorations-1])
 		}

@@ -34,7 +34,7 @@ func (b *Book) conversation(r *room) []byte {
 		}
 		n, kinds := 0, []string{}
 		for ; n < len(entries) && entries[n].routine() && day(entries[n].At) == day(entries[0].At); n++ {
-			if kind := entries[n].kind(); !slices.Contains(kinds, kind) {
+			if kind := b.kind(&entries[n]); !slices.Contains(kinds, kind) {
 				kinds = append(kinds, kind)
 			}
 		}
@@ -62,8 +62,16 @@ func (x *entry) routine() bool {
 }
 
 // kind returns a word or two for what happened.
-func (x *entry) kind() string {
-	return cmp.Or(map[string]string{"join": "came in", "part": "left"}[x.What], strings.ReplaceAll(x.What, "_", " "))
+func (b *Book) kind(x *entry) string {
+	return cmp.Or(b.move(x), strings.ReplaceAll(x.What, "_", " "))
+}
+
+// move returns the words for a device that joins or leaves a room, or "" for another entry.
+func (b *Book) move(x *entry) string {
+	if b.format == Format5 {
+		return map[string]string{"join": "connected to the room", "part": "disconnected"}[x.What]
+	}
+	return map[string]string{"join": "came in", "part": "left"}[x.What]
 }
 
 // entry draws an entry on one line of the file.
@@ -98,7 +106,7 @@ func (b *Book) deed(r *room, x *entry) html {
 	if n := strings.LastIndex(x.Text, fmt.Sprintf(" message %d of ", x.About)); x.About != 0 && n >= 0 {
 		return own(x.Text[:n]) + " " + r.refer(x.About, x.About)
 	}
-	said := markup("%s", cmp.Or(deeds[x.What], "· "+x.kind()))
+	said := markup("%s", cmp.Or(b.move(x), deeds[x.What], "· "+b.kind(x)))
 	text := x.Text
 	if len(x.files) == 1 {
 		if text = cmp.Or(b.names[x.files[0]], text); b.files[x.files[0]] != nil {
@@ -168,6 +176,9 @@ func (r *room) refer(id, from uint64) html {
 	case id > from:
 		return markup("message %d on a later page", id)
 	}
+	if r.omitted != nil {
+		return r.omitted.refer(id)
+	}
 	return markup("message %d, which is not in this case", id)
 }
 
@@ -196,7 +207,9 @@ func (b *Book) body(x *entry) html {
 		}
 	}
 	for _, n := range x.Notes {
-		if answered(n) == 0 {
+		if b.format == Format5 && n.Name == "Trait" && n.Text == "thread_only=true" {
+			add(`<p class="fields">Shown only in its thread</p>`)
+		} else if answered(n) == 0 {
 			out = append(out, fields([]contents.Note{n}))
 		}
 	}

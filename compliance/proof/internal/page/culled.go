@@ -32,6 +32,15 @@ type omissions struct {
 	undrawn          []omission // ascending by offset
 	isListing        bool       // the room's last message so far is listed
 	listed, withheld int
+	withheldIDs      map[uint64]bool
+}
+
+// refer names a message that the case does not produce.
+func (o *omissions) refer(id uint64) html {
+	if o.withheldIDs[id] {
+		return markup("message %d, which is withheld", id)
+	}
+	return markup("message %d, which is not produced", id)
 }
 
 // LearnCulled is Learn for a message that the case withholds for a reason, or lists if the reason is empty.
@@ -43,13 +52,14 @@ func (b *Book) LearnCulled(e *event.Head, reason string) {
 	}
 	o := b.omitted[key]
 	if o == nil {
-		o = &omissions{}
+		o = &omissions{withheldIDs: map[uint64]bool{}}
 		b.omitted[key] = o
 	}
 	if reason != "" {
 		o.undrawn = append(o.undrawn,
 			omission{span: span{m.At, m.At}, offset: e.Offset, id: m.ID, by: m.By, reason: reason})
 		o.withheld, o.isListing = o.withheld+1, false
+		o.withheldIDs[m.ID] = true
 		return
 	}
 	if !o.isListing {

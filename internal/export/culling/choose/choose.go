@@ -43,7 +43,7 @@ type Request struct {
 	Terms    string                     // as typed; empty: everything is produced that is not withheld
 	IsHit    func(*event.Envelope) bool // needed with Terms
 	Around   int
-	Produce  []Ref         // are treated like hits
+	Produce  []Ref         // are produced with all versions, but without threads and neighbours
 	Withhold []Withholding // if several name one message, the last reason counts
 	AsRead   AsRead        // needed with Withhold
 	Last     event.Offset  // the last event that the export can have
@@ -70,6 +70,7 @@ type room struct {
 	*links
 	scope   []version         // ascending by offset, and so by id
 	hits    []uint64          // ids
+	added   []uint64          // the ids in Request.Produce
 	reasons map[uint64]string // by the id of any version
 	quoted  map[uint64]string // by the first version of a quotation: the reason of the message that it goes back to
 }
@@ -94,18 +95,22 @@ func Plan(log Log, request Request) (Result, error) {
 		return Result{}, err
 	}
 	for _, ref := range c.Produce {
-		c.room(ref.Room).hits = append(c.room(ref.Room).hits, ref.ID)
+		c.room(ref.Room).added = append(c.room(ref.Room).added, ref.ID)
 	}
 	plan := &culling.Plan{Terms: c.Terms}
 	var produced []event.Offset
 	for id, r := range c.rooms {
-		if c.Terms != "" && len(r.hits) > 0 {
+		if c.Terms != "" && len(r.hits)+len(r.added) > 0 {
 			if err := r.followOutside(id, log); err != nil {
 				return Result{}, err
 			}
 			produced = append(produced, r.produced(c.Around)...)
 		}
-		plan.Withheld = append(plan.Withheld, r.withheld()...)
+		withheld, err := r.withheld(id, log)
+		if err != nil {
+			return Result{}, err
+		}
+		plan.Withheld = append(plan.Withheld, withheld...)
 	}
 	slices.SortFunc(plan.Withheld, func(a, b culling.Withheld) int { return cmp.Compare(a.Offset, b.Offset) })
 	if c.Terms != "" {
@@ -217,12 +222,10 @@ func (c *chooser) firstVersion(ref Ref) Ref {
 // thread that began before the period.
 func (r *room) followOutside(id event.RoomID, log Log) error {
 	read := map[uint64]bool{}
-	r.referred = append(r.referred, r.hits...) // a message to produce may be named by a version outside the scope
-	for i := 0; i < len(r.referred); i++ {     // link appends to it
+	r.referred = append(r.referred, r.added...) // a message to produce may be named by a version outside the scope
+	for i := 0; i < len(r.referred); i++ {      // link appends to it
 		other := r.referred[i]
-		_, inScope := slices.BinarySearchFunc(r.scope, other,
-			func(v version, id uint64) int { return cmp.Compare(v.id, id) })
-		if inScope || read[other] {
+		if r.isInScope(other) || read[other] {
 			continue
 		}
 		read[other] = true
@@ -237,7 +240,12 @@ func (r *room) followOutside(id event.RoomID, log Log) error {
 	return nil
 }
 
-// produced returns the offsets of the hits, their threads and their neighbours, with all versions.
+func (r *room) isInScope(id uint64) bool {
+	_, found := slices.BinarySearchFunc(r.scope, id, func(v version, id uint64) int { return cmp.Compare(v.id, id) })
+	return found
+}
+
+// produced returns the offsets of the hits, their threads and neighbours, and the added messages, with all versions.
 func (r *room) produced(around int) (offsets []event.Offset) {
 	hits := map[uint64]bool{}
 	for _, id := range r.hits {
@@ -255,8 +263,13 @@ func (r *room) produced(around int) (offsets []event.Offset) {
 			neighbours[messages[next]] = true
 		}
 	}
+	added := map[uint64]bool{}
+	for _, id := range r.added {
+		added[r.versions.first(id)] = true
+	}
 	for _, v := range r.scope {
-		if neighbours[r.versions.first(v.id)] || threads[r.threads.first(v.id)] {
+		first := r.versions.first(v.id)
+		if added[first] || neighbours[first] || threads[r.threads.first(v.id)] {
 			offsets = append(offsets, v.offset)
 		}
 	}
@@ -281,17 +294,33 @@ func (r *room) inOrderOfPosting() (ids []uint64) {
 	return ids
 }
 
-// withheld returns all versions in the scope of the messages that have a reason.
-func (r *room) withheld() (all []culling.Withheld) {
+// withheld returns all versions in the scope of the messages that have a reason. It adds their first versions from
+// outside the scope, because reactions and pins refer to these.
+func (r *room) withheld(id event.RoomID, log Log) (all []culling.Withheld, err error) {
 	reasons := map[uint64]string{}
-	for _, id := range slices.Sorted(maps.Keys(r.reasons)) {
-		first := r.versions.first(id)
-		reasons[first] = cmp.Or(reasons[first], r.reasons[id])
+	for _, version := range slices.Sorted(maps.Keys(r.reasons)) {
+		first := r.versions.first(version)
+		reasons[first] = cmp.Or(reasons[first], r.reasons[version])
 	}
+	outside := map[uint64]bool{}
 	for i := 0; i < len(r.scope) && len(reasons) > 0; i++ {
-		if reason := reasons[r.versions.first(r.scope[i].id)]; reason != "" {
-			all = append(all, culling.Withheld{Offset: r.scope[i].offset, Reason: reason})
+		first := r.versions.first(r.scope[i].id)
+		if reasons[first] == "" {
+			continue
+		}
+		all = append(all, culling.Withheld{Offset: r.scope[i].offset, Reason: reasons[first]})
+		if !r.isInScope(first) {
+			outside[first] = true
 		}
 	}
-	return all
+	for first := range outside {
+		e, err := log.Message(Ref{id, first})
+		if err != nil {
+			return nil, err
+		}
+		if e != nil {
+			all = append(all, culling.Withheld{Offset: e.Offset, Reason: reasons[first]})
+		}
+	}
+	return all, nil
 }

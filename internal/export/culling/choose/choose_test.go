@@ -132,8 +132,10 @@ func TestWhatTermsProduce(t *testing.T) {
 		"an edit that was imported first": {posts{
 			imported(event.MessageImported{Awaits: event.Replaced{MessageID: 70, At: 3}}), {},
 			{text: "falcon", imported: &event.MessageImported{SourceID: 70}}}, Request{}, "PlP"},
-		"an older version":   {posts{hit, {}, imported(event.MessageImported{VersionOf: 1})}, Request{}, "PlP"},
-		"a marked message":   {posts{{}, {}, {edits: 1, outside: true}}, Request{Produce: []Ref{{"a", 3}}}, "Pl-"},
+		"an older version": {posts{hit, {}, imported(event.MessageImported{VersionOf: 1})}, Request{}, "PlP"},
+		"a marked message": {posts{{}, {}, {edits: 1, outside: true}}, Request{Produce: []Ref{{"a", 3}}}, "Pl-"},
+		"a mark has no context": {posts{{}, {replyTo: 1}, {}, {replyTo: 2}, {edits: 2}},
+			Request{Around: 1, Produce: []Ref{{"a", 2}}}, "lPllP"},
 		"withholding wins":   {posts{hit, {}, {}, {edits: 1}}, Request{Around: 1, Withhold: withhold(4)}, "WPlW"},
 		"withheld, unlisted": {posts{hit, {}, {}}, Request{Withhold: withhold(3)}, "PlW"},
 	} {
@@ -156,6 +158,10 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		{post{text: advice}, post{text: "> do not sign\nWhy?", room: "b"}, true},
 		{post{text: advice}, post{text: "> > Lena: \"SIGN the side letter\" …", room: "b"}, true},
 		{post{text: advice}, post{text: "> side letter\nWhich?"}, false},
+		{post{text: advice}, post{text: `She said "do not sign", so wait`}, true},
+		{post{text: advice}, post{text: "Sie sagt „sign the side letter“."}, true},
+		{post{text: advice}, post{text: `the "side letter" do not sign "memo"`}, false},
+		{post{text: japanese}, post{text: "「署名しないでください」とのこと"}, true},
 		{post{text: "Yes, we can settle for 5 million"}, post{text: "> yes"}, false},
 		{post{text: "Yes, we can settle for 5 million"}, post{text: ">5% growth"}, false},
 		{post{text: "Yes, we can settle for 5 million"}, post{text: "> for 5 million"}, true},
@@ -217,5 +223,23 @@ func TestMessagesOutsideTheScopeAreNamed(t *testing.T) {
 	result := all.plan(t, Request{Withhold: slices.Concat(withhold(1), withhold(9))})
 	if want := []Ref{{"a", 1}, {"a", 9}}; !slices.Equal(result.Outside, want) || result.Plan != nil {
 		t.Errorf("outside: %v, want %v; plan: %+v", result.Outside, want, result.Plan)
+	}
+}
+
+// A reaction refers to the first version.
+func TestAFirstVersionOutsideTheScopeIsWithheldToo(t *testing.T) {
+	all := posts{{outside: true}, {edits: 1}, {outside: true}}
+	plan := all.plan(t, Request{Withhold: slices.Concat(withhold(2), withhold(3))}).Plan
+	if plan.Fate(1) != culling.IsWithheld || plan.Reason(3) != "" {
+		t.Errorf("the plan withholds %v", plan.Withheld)
+	}
+}
+
+func TestProducedFollowsVersions(t *testing.T) {
+	all := posts{{outside: true}, {outside: true}, {edits: 1}, {room: "b"}}
+	isInScope := func(e *event.Envelope) bool { return !all[e.Offset-1].outside }
+	got, err := Produced(all, []Ref{{"a", 1}, {"a", 2}, {"b", 4}}, isInScope)
+	if want := []Ref{{"a", 1}, {"b", 4}}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("%v, %v, want %v", got, err, want)
 	}
 }

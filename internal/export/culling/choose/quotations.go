@@ -1,6 +1,7 @@
 package choose
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,8 +17,8 @@ import (
 const (
 	pastedWords     = 8 // anywhere in the message
 	pastedWholeText = 5 // anywhere, if the withheld text has no more
-	quotedWords     = 4 // in a line that begins with >, or all words of that line or of the withheld text
-	fewestQuoted    = 3 // the least in such a line, unless the line is the whole withheld text
+	quotedWords     = 4 // in a marked quotation, or all words of that quotation or of the withheld text
+	fewestQuoted    = 3 // the least in a marked quotation, unless that is the whole withheld text
 )
 
 // charactersPerWord is for scripts without spaces, such as Japanese, in which wordsOf takes each character for a word.
@@ -53,7 +54,7 @@ func newPassage(text string, posted event.Time, reason string) *passage {
 	return p
 }
 
-// pastedLength returns how many of its words a message without > must repeat. A short passage does not have so many.
+// pastedLength returns how many of its words a message without a marked quotation must repeat. A short passage does not have so many.
 func (p *passage) pastedLength() int {
 	return min(pastedWords*p.scale, max(pastedWholeText*p.scale, len(p.words)))
 }
@@ -168,13 +169,16 @@ func (w *withheldContent) pastedIn(text string, posted event.Time) *passage {
 	return nil
 }
 
-// quotedIn returns a passage that a line with > repeats.
+// markedQuotation matches a line that begins with >, and what is between double quotation marks.
+var markedQuotation = regexp.MustCompile(`(?m)^[\t\pZ]*>.*|["“”„«»「『][^"“”„«»」』\n]+["“”«»」』]`)
+
+// quotedIn returns a passage that a marked quotation repeats.
 func (w *withheldContent) quotedIn(text string, posted event.Time) *passage {
-	for line := range strings.Lines(text) {
-		if !strings.HasPrefix(strings.TrimSpace(line), ">") {
-			continue
-		}
-		quoted := wordsOf(line)
+	if !strings.ContainsAny(text, `>"“”«»」』`) { // much faster than the regular expression
+		return nil
+	}
+	for _, quotation := range markedQuotation.FindAllString(text, -1) {
+		quoted := wordsOf(quotation)
 		for _, p := range w.passages {
 			if p.posted <= posted && p.isQuotedBy(quoted) {
 				return p

@@ -18,6 +18,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/desk"
 )
 
 // caseCounter is a Prover that can count a case without making it.
@@ -78,6 +79,10 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 			return err
 		}
 		marks.addTo(&q)
+		q.Privileged, err = a.Desk().MarkedToWithhold(r.Context())
+		if err != nil {
+			return err
+		}
 		if err := a.readCulling(w, r, &q); err != nil {
 			return err
 		}
@@ -207,16 +212,40 @@ type caseExport struct {
 	api           *API
 	request       *http.Request
 	query         *adminapi.CaseQuery
-	conversations int // in the last record
+	conversations int          // in the last record
+	requested     event.Offset // the record of the request, if the export has a later one of its own
 }
 
 // begin records the export, and then tells what it leaves out: a count reveals something too.
 func (x *caseExport) begin(w http.ResponseWriter) error {
-	if err := x.record(); err != nil {
+	record := x.record
+	if x.query.Culls() {
+		record = x.recordRequest
+	}
+	if err := record(); err != nil {
 		return err
 	}
 	core.AddWarnings(w, caseWarnings(x.query))
 	return nil
+}
+
+// recordRequest records an export with terms or withheld messages, which can still be refused for these. The record
+// has the terms, and says that no message was shown.
+func (x *caseExport) recordRequest() error {
+	err := x.api.RecordRead(x.request, *x.query.Limits)
+	x.requested = core.InspectionOf(x.request).Offset()
+	return err
+}
+
+// withoutTerms returns the request with a reference to the record of its terms in their place.
+func (x *caseExport) withoutTerms() *http.Request {
+	if x.query.Filter == "" {
+		return x.request
+	}
+	query := x.request.URL.Query()
+	query.Del("filter")
+	query.Set(desk.TermsRecord, fmt.Sprint(x.requested))
+	return core.WithQuery(x.request, query)
 }
 
 func (x *caseExport) record() error {
@@ -228,14 +257,15 @@ func (x *caseExport) record() error {
 		scope.Files = x.query.Options["files"] != "false"
 	}
 	x.conversations = len(scope.Conversations)
-	return x.api.RecordRead(x.request, scope)
+	return x.api.RecordRead(x.withoutTerms(), scope)
 }
 
 // showing returns write for the pieces of a case. At the first piece the end of the case is fixed, and the record must
 // cover that end.
 func (x *caseExport) showing(write func(name string, piece []byte) error) func(string, []byte) error {
 	cover := sync.OnceValue(func() error {
-		if len(x.query.Limits.Conversations) > x.conversations { // one of the people has just got into a room
+		hasGrown := len(x.query.Limits.Conversations) > x.conversations // one of the people has just got into a room
+		if hasGrown || x.requested != 0 {
 			if err := x.record(); err != nil {
 				return err
 			}

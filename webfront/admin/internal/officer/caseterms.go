@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,8 +28,9 @@ type singleTerm struct {
 
 // compileCaseTerms refuses mistakes that a search only warns of, because an export is handed over.
 func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter string) (*caseTerms, error) {
-	if _, err := compliancequery.IntentOf(filter); err != nil {
-		return nil, chat.Refuse(chat.CodeInvalid, "in the filter, %v", err)
+	intent, err := compliancequery.IntentOf(filter)
+	if mistake := cmp.Or(err, intent.Doubt); mistake != nil {
+		return nil, chat.Refuse(chat.CodeInvalid, "in the filter, %v", mistake)
 	}
 	desk, search := a.Desk(), event.Query{Text: filter}
 	if err := core.ReadOperators(w, r, desk.State, &search); err != nil {

@@ -133,7 +133,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordListed(r, scope, shown); err != nil {
 		return err
 	}
-	core.AddWarnings(w, leftOut.Warnings("hit")) // counts reveal something too, so they follow the record
+	core.AddWarnings(w, leftOut.Warnings("message")) // counts reveal something too, so they follow the record
 	if !withOthers {
 		core.WarnOfOtherTexts(w, len(others))
 	}
