@@ -54,7 +54,7 @@ func newPassage(text string, posted event.Time, reason string) *passage {
 	return p
 }
 
-// pastedLength returns how many of its words a message without a marked quotation must repeat. A short passage does not have so many.
+// pastedLength returns how many of its words a message must repeat unmarked. A short passage does not have so many.
 func (p *passage) pastedLength() int {
 	return min(pastedWords*p.scale, max(pastedWholeText*p.scale, len(p.words)))
 }
