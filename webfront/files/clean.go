@@ -104,7 +104,7 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	if err != nil {
 		return nil, err
 	}
-	due, err := s.removable(event.Time(now.UnixNano()))
+	due, err := s.removable(ctx, event.Time(now.UnixNano()))
 	if err != nil {
 		return nil, err
 	}
@@ -113,12 +113,13 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	for _, f := range due {
 		c := rooms[f.Room]
 		if c == nil {
-			c = &chat.RemoveFiles{Room: f.Room, FilesRevision: revision}
+			c = &chat.RemoveFiles{Room: f.Room, FilesRevision: revision, AllRead: true}
 			rooms[f.Room], out = c, append(out, c)
 		}
 		c.Files = append(c.Files, event.FileRef{File: f.ID, Offset: f.Offset, Size: f.Size})
 		c.Uploaders = append(c.Uploaders, f.By)
 		c.Texts = append(c.Texts, f.TextEvents()...)
+		c.AllRead = c.AllRead && f.Read != 0
 		if c.Unposted = append(c.Unposted, 0); f.NeverPosted() {
 			c.Unposted[len(c.Unposted)-1] = f.At
 		}
@@ -130,14 +131,38 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 }
 
 // removable returns the files for one round of removals.
-func (s *Service) removable(now event.Time) ([]files.File, error) {
+func (s *Service) removable(ctx context.Context, now event.Time) ([]files.File, error) {
 	_, since, paused := s.pausedSince()
-	if !paused {
-		return s.cfg.Index.DueUnlessHeld(now, chat.MaxFilesRemoved, s.cfg.Keeps)
+	for limit := chat.MaxFilesRemoved; ; limit *= 8 {
+		due, err := s.cfg.Index.DueUnlessHeld(now, limit, s.cfg.Keeps)
+		if err != nil {
+			return nil, err
+		}
+		isAll := len(due) < limit
+		if paused {
+			due = slices.DeleteFunc(due, func(f files.File) bool { return f.NeverPosted() || f.Due < since })
+		}
+		if due, err = s.withoutUploadsInReview(ctx, due); err != nil || isAll || len(due) >= chat.MaxFilesRemoved {
+			return due[:min(len(due), chat.MaxFilesRemoved)], err
+		}
 	}
-	due, err := s.cfg.Index.DueUnlessHeld(now, math.MaxInt, s.cfg.Keeps)
-	due = slices.DeleteFunc(due, func(f files.File) bool { return f.NeverPosted() || f.Due < since })
-	return due[:min(len(due), chat.MaxFilesRemoved)], err
+}
+
+// withoutUploadsInReview leaves out the files that were never posted, and that a review needs. A posted file stays as
+// long as its message, which a review keeps from retention.
+func (s *Service) withoutUploadsInReview(ctx context.Context, due []files.File) (rest []files.File, err error) {
+	for _, file := range due {
+		needed := false
+		if s.cfg.InReview != nil && file.NeverPosted() {
+			if needed, err = s.cfg.InReview(ctx, &file); err != nil {
+				return nil, err
+			}
+		}
+		if !needed {
+			rest = append(rest, file)
+		}
+	}
+	return rest, nil
 }
 
 // Overdue returns what the service would delete if there were no pause: the files to which no message links, and the
@@ -149,6 +174,9 @@ func (s *Service) Overdue(ctx context.Context, now time.Time, delivered event.Of
 		return nil, 0, err
 	}
 	unlinked, err = s.cfg.Index.DueUnlessHeld(event.Time(now.UnixNano()), math.MaxInt, s.cfg.Keeps)
+	if err == nil {
+		unlinked, err = s.withoutUploadsInReview(ctx, unlinked)
+	}
 	if err != nil {
 		return nil, 0, err
 	}

@@ -2,11 +2,13 @@ package files
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -59,7 +61,12 @@ func (s *Service) Jobs(node Leader, delivered func() event.Offset) []jobs.Job {
 func (s *Service) remove(ctx context.Context, node Leader) error {
 	due, err := s.Due(ctx, s.cfg.Now())
 	for _, c := range due {
-		if _, err := node.Submit(ctx, c); err != nil {
+		_, err := node.Submit(ctx, c)
+		refusal, isRefused := errors.AsType[*chat.Refusal](err)
+		if isRefused && refusal.Cause == chatcmd.CauseOutdatedFiles { // the next run knows the new text
+			continue
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -133,5 +133,8 @@ func (l *line) event(m *event.Meta, e event.Event, erased bool, domain string) {
 	l.add("by", m.By)
 	l.add("room", room)
 	l.add("node", m.Node)
+	if e.Kind() == event.KindFileRead { // only a search or a download shows contents, and records who saw them
+		e = event.WithoutBody(e, true)
+	}
 	l.fields(e, erased)
 }

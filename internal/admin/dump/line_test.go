@@ -214,7 +214,7 @@ func everyKind() []event.Event {
 			Reason: "legal advice"},
 		&event.HoldExported{Hold: "case 1", Read: 46, Format: "csv"},
 		&event.FileRead{File: "0aa0a000-0000-4000-8000-00000000000f", Upload: 46, ForRoom: room,
-			Uploader: "sip:bob@contoso.test", Reader: 1, Outcome: event.FileComplete, Text: "the secret terms"},
+			Uploader: "sip:bob@contoso.test", Reader: 1, Outcome: event.FileComplete, Text: "sha256-secret"},
 		&event.FileReadingSet{Off: true},
 	}
 }

@@ -18,6 +18,7 @@ func (m *Item) Code(c *wire.Coder) {
 	wire.Str(c, 8, &m.LastReviewer)
 	wire.Uint(c, 9, &m.Repeats)
 	c.Bool(20, &m.ForFile)
+	wire.Uint(c, 21, &m.Upload)
 }
 
 // Code reads or writes the fields in the wire format.

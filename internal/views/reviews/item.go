@@ -28,6 +28,8 @@ type Item struct {
 	Repeats event.Offset `wire:"9"`
 	// ForFile says that the message has a file, and that its supervision queues all such messages.
 	ForFile bool `wire:"20"`
+	// Upload is the offset of the FileUploaded if the item is about the contents of a stored file, else 0.
+	Upload event.Offset `wire:"21"`
 }
 
 // IsOpen reports whether the item still needs a verdict. An escalated one does.

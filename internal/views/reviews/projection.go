@@ -1,6 +1,7 @@
 package reviews
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"sync/atomic"
@@ -54,6 +55,8 @@ func (q *Queue) Apply(w projections.Writer, e event.Envelope) error {
 	switch v := e.Event.(type) {
 	case *event.Posted:
 		return errors.Join(addToPopulations(rows, &e, v), addForFile(rows, &e, v))
+	case *event.FileRead:
+		return rows.Set(keyOf(rowLastRead), keyOf(0, uint64(e.Offset), uint64(v.Upload)))
 	case *event.ContentMatched:
 		return addMatch(rows, &e, v)
 	case *event.MessageReported:
@@ -112,14 +115,34 @@ func addForFile(rows store, e *event.Envelope, posted *event.Posted) error {
 	return nil
 }
 
+// uploadOf returns the upload of the file that a match is about, or 0. The event before the match, at the offset
+// previous, is the reading of that file, or its upload.
+func uploadOf(rows store, match *event.ContentMatched, previous event.Offset) (event.Offset, error) {
+	if match.File == "" {
+		return 0, nil
+	}
+	upload := previous
+	err := rows.Scan(keyOf(rowLastRead), keyOf(rowLastRead+1), func(_, offsets []byte) bool {
+		if bytes.HasPrefix(offsets, keyOf(0, uint64(previous))) {
+			upload = event.Offset(lastNumber(offsets))
+		}
+		return false
+	})
+	return upload, err
+}
+
 func addMatch(rows store, e *event.Envelope, match *event.ContentMatched) error {
 	by, at, own := e.By, e.At, e.Offset
 	offset := match.ItemOffset(own)
+	upload, err := uploadOf(rows, match, offset)
+	if err != nil {
+		return err
+	}
 	add := func(queue event.SupervisionID, dueAfter event.Time) error {
 		return changeItem(rows, event.ReviewItem{Supervision: queue, Offset: offset}, func(item *Item) {
 			item.Room, item.MessageID, item.Text = match.ForRoom, match.MessageID, offset
 			item.Author, item.WrittenAt = by, at
-			item.Match, item.Outcome = own, match.Outcome
+			item.Match, item.Outcome, item.Upload = own, match.Outcome, upload
 			item.QueuedAt, item.Due = at, at+dueAfter
 		})
 	}

@@ -1,6 +1,7 @@
 package reviews
 
 import (
+	"cmp"
 	"encoding/binary"
 	"time"
 
@@ -16,6 +17,7 @@ const (
 	rowReporter   = 'w' // id of the first version, room, reporter: offset of their latest report
 	rowDueHour    = 'h' // queue, hour: how many open items become due in it
 	rowGroup      = 'g' // queue, room, a zero byte, author: group
+	rowLastRead   = 'f' // nothing: offsets of the latest FileRead and of its upload
 
 	// Lists of items. Their keys end with the item's offset, and they have no values.
 	rowOpen      = 'o' // queue, day, room
@@ -93,7 +95,7 @@ func listKeys(item *Item) [][]byte {
 	keys := [][]byte{
 		listKey(Open, item),
 		listKey(Overdue, item),
-		neededKey(item.Room, item.Text, item.ID),
+		neededKey(item.Room, cmp.Or(item.Upload, item.Text), item.ID), // a message can have a file before it is read
 	}
 	if item.Verdict == event.VerdictEscalated {
 		keys = append(keys, listKey(Escalated, item))

@@ -26,6 +26,7 @@ import (
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
+	"parley/projections/files"
 	"parley/projections/snapshots"
 	"parley/search"
 )
@@ -130,6 +131,9 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	v.Finder.Postings = v.Postings.Rows
 	v.Finder.Reviews = func(ctx context.Context, upTo event.Offset) (*reviews.Queue, error) {
 		return v.Reviews.Rows, v.Reviews.WaitFor(ctx, upTo)
+	}
+	v.Finder.Files = func(ctx context.Context, upTo event.Offset) (*files.Files, error) {
+		return v.Files.Rows, v.Files.WaitFor(ctx, upTo)
 	}
 	options := search.Options{Logger: v.logger, Hold: true, YieldTo: load}
 	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
@@ -274,6 +278,17 @@ func (v *Views) ReviewedUpTo(ctx context.Context, room event.RoomID) (event.Offs
 		return 0, err
 	}
 	return v.Reviews.Rows.ReviewedUpTo(room)
+}
+
+// IsUploadInReview reports whether an open review item is about a file that was uploaded to a room that still exists.
+func (v *Views) IsUploadInReview(ctx context.Context, file *files.File) (bool, error) {
+	if _, exists := v.State().Room(file.Room); !exists || file.Matched == 0 {
+		return false, nil
+	}
+	if err := v.Reviews.WaitFor(ctx, file.Matched); err != nil {
+		return false, err
+	}
+	return v.Reviews.Rows.Needs(file.Room, file.Offset)
 }
 
 // NameWords returns the index that searches, topic feeds and notifications share: see people.NameWordsOf.

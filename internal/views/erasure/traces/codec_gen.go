@@ -22,6 +22,7 @@ func (m *question) Code(c *wire.Coder) {
 	wire.Str(c, 3, &m.room)
 	wire.Str(c, 4, &m.text)
 	wire.Str(c, 5, &m.match)
+	c.Bool(6, &m.inFiles)
 }
 
 // Code reads or writes the fields in the wire format.

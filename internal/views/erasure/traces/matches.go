@@ -12,8 +12,12 @@ import (
 )
 
 // noteMatch notes the record of a content policy. The terms that a message has matched go with that message, as its
-// reactions do. Every other record has a text of its own, which is erased like a message of its room and author.
+// reactions do. The removal of a stored file erases its record. Every other record has a text of its own, which is
+// erased like a message of its room and author.
 func noteMatch(w projections.Writer, e *event.Envelope, v *event.ContentMatched) error {
+	if v.File != "" {
+		return nil
+	}
 	t := trace{offset: e.Offset, by: e.By, at: e.At}
 	if v.MessageID == 0 {
 		t.matched = true

@@ -239,9 +239,11 @@ func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkin
 		reactions[v.MessageID] = append(reactions[v.MessageID], *e)
 		return nil
 	case *event.ContentMatched:
-		if v.MessageID != 0 { // it becomes a leftover of its message
+		if v.MessageID != 0 || v.File != "" { // it goes with its message or file
 			return nil
 		}
+	case *event.FileRead: // it goes with its file
+		return nil
 	case *event.MessagesRemoved:
 		if e.Salted && v.Replaced { // the history needs the replacement text in the same body
 			p.stay(Stay{Kind: kind, Cause: CauseEarlierRelease})

@@ -110,7 +110,7 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 		return nil, err
 	}
 	var part *chat.RemoveMessages
-	before := p.Erased[textkinds.Messages]
+	before, counted := p.Erased[textkinds.Messages], map[event.FileID]bool{}
 	err = p.eachMessage(ctx, &room, func(m *history.Message) error {
 		v := all[originalOf(m)]
 		if v == nil {
@@ -118,6 +118,16 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 		}
 		for range m.Links {
 			p.count(textkinds.FileNames, v.first, v.keep)
+		}
+		read, err := p.f.readFilesOf(ctx, p.s, id, m)
+		if err != nil {
+			return err
+		}
+		for _, file := range read {
+			if !counted[file.ID] {
+				counted[file.ID] = true
+				p.count(textkinds.FileContents, v.first, v.keep)
+			}
 		}
 		if !p.count(textkinds.Messages, v.first, v.keep) || !p.executes() {
 			return nil

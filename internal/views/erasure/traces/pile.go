@@ -11,7 +11,6 @@ import (
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat/match"
-	"parley/projections/history"
 )
 
 // pile has the words of messages, as match.FoldedWords returns them. Each text of a message is a line.
@@ -23,19 +22,19 @@ type pile struct {
 	index    *suffixarray.Index // of text
 }
 
-// piled is a message of a pile.
+// piled is a message of a pile, or the contents of one of its files.
 type piled struct {
 	id     uint64
-	offset event.Offset
+	offset event.Offset // of the event with the text
 	by     event.Principal
 	at     event.Time
+	file   event.FileID // empty for the message itself
 }
 
-func (p *pile) add(m *history.Message) {
+func (p *pile) add(m piled, texts ...string) {
 	p.starts = append(p.starts, len(p.text))
-	p.messages = append(p.messages, piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At})
+	p.messages = append(p.messages, m)
 	p.text = append(p.text, '\n')
-	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
 	for _, t := range texts {
 		for _, reading := range readings(t) {
 			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
@@ -70,9 +69,11 @@ const (
 	uniqueWord   = 24 // of any other such word
 )
 
-// echoedBy reports whether a question matches or quotes one of some messages.
+// echoedBy reports whether a question matches or quotes one of some messages. Common words are in many documents, so
+// only a question that was about files can match one. Any question can quote one.
 func (p *pile) echoedBy(q *question, among reach) bool {
-	return p.matched(q, among) || q.hasPhrase(func(words []string) bool { return p.quoted(words, among) })
+	searched := func(m *piled) bool { return (m.file == "" || q.inFiles) && among(m) }
+	return p.matched(q, searched) || q.hasPhrase(func(words []string) bool { return p.quoted(words, among) })
 }
 
 // hasPhrase reports whether all words of a question pass a test together, or one phrase between its operators does.
@@ -150,8 +151,13 @@ func (p *pile) hasAll(words []string, among reach) bool {
 		return false
 	}
 	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
+	tried := map[int]bool{} // a long text has a common word thousands of times
 	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
 		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
+		if tried[next] {
+			return false
+		}
+		tried[next] = true
 		text := p.textOf(next - 1)
 		return among(&p.messages[next-1]) &&
 			!slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })

@@ -31,6 +31,8 @@ type question struct {
 	// What was typed, if words cannot tell what it finds: it has operators or invisible characters.
 	text  string      `wire:"4"`
 	match event.Match `wire:"5"`
+
+	inFiles bool `wire:"6"` // it searched the contents of files too
 }
 
 func newQuestion(text string, how event.Match, room event.RoomID) question {
@@ -43,6 +45,17 @@ func newQuestion(text string, how event.Match, room event.RoomID) question {
 
 // questionOf returns the question of an event. It has no words if there is none.
 func questionOf(e *event.Envelope) question {
+	q := typedQuestionOf(e)
+	switch v := e.Event.(type) {
+	case *event.MessageSearched:
+		q.inFiles = v.Contents
+	case *event.AdminRead:
+		q.inFiles = v.Disclosed != nil && v.Disclosed.InFiles
+	}
+	return q
+}
+
+func typedQuestionOf(e *event.Envelope) question {
 	switch v := e.Event.(type) {
 	case *event.MessageSearched:
 		if v.Everywhere {
@@ -140,6 +153,7 @@ type Quotes struct {
 	pile  pile
 	found map[event.Offset]bool // true: a hold or a shortest retention covers it
 	hits  Hits
+	files map[event.FileID]bool // that were added
 
 	held, young []event.Offset
 	doubtful    map[event.Offset]bool
@@ -159,16 +173,24 @@ const pileBytes = 4 << 20
 // Quotes begins a search for the messages of a room that are to be removed. The record of an administrator's search of all rooms
 // does not say where it found something, so hits is asked.
 func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
-	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{},
+	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{}, files: map[event.FileID]bool{},
 		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}, occasion: textkinds.WithMessage}
 }
 
-// Add adds a message.
+// Add adds a message, and the contents of its files.
 func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	if m.ByAdmin && m.Text == chat.DefaultReplacement {
 		return nil
 	}
-	if q.pile.add(m); len(q.pile.text) < pileBytes {
+	q.pile.add(piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At}, match.Texts(m.Title, m.Text, m.RTF, m.Links)...)
+	if err := q.compareIfFull(ctx); err != nil {
+		return err
+	}
+	return q.addFilesOf(ctx, m)
+}
+
+func (q *Quotes) compareIfFull(ctx context.Context) error {
+	if len(q.pile.text) < pileBytes {
 		return nil
 	}
 	return q.compare(ctx, false)
@@ -262,27 +284,28 @@ func (q *Quotes) reachOf(asked event.Offset) (reach, error) {
 	if err != nil {
 		return nil, err
 	}
-	var hits []event.Hit
+	var shown event.MessagesShown
 	var limits event.Disclosure
 	inRoom := true
 	switch v := e.Event.(type) {
 	case *event.MessageSearched:
-		hits, inRoom = v.Shown, slices.Contains(v.Rooms, q.room)
+		shown.Shown, shown.Excerpts, inRoom = v.Shown, v.Excerpts, slices.Contains(v.Rooms, q.room)
 		limits = event.Disclosure{Since: v.Query.From, Until: v.Query.To, People: q.s.People().Find(v.Query.Authors...)}
 	case *event.AdminRead:
 		limits = v.Scope()
 		inRoom = limits.Covers(q.room)
 		if v.Listed {
-			hits, err = q.f.shown(q.s, asked)
+			shown, err = q.f.shown(q.s, asked)
 		}
 	case *event.HoldMarksSet:
 		for _, id := range v.Messages {
-			hits = append(hits, event.Hit{Room: v.InRoom, MessageID: id})
+			shown.Shown = append(shown.Shown, event.Hit{Room: v.InRoom, MessageID: id})
 		}
 	}
 	return func(m *piled) bool {
-		if len(hits) > 0 {
-			return slices.Contains(hits, event.Hit{Room: q.room, MessageID: m.id})
+		if len(shown.Shown)+len(shown.Excerpts) > 0 {
+			return slices.Contains(shown.Shown, event.Hit{Room: q.room, MessageID: m.id}) ||
+				slices.Contains(shown.Excerpts, m.file)
 		}
 		inPeriod := m.at >= limits.Since && (limits.Until == 0 || m.at <= limits.Until)
 		return inRoom && inPeriod && (limits.People.Allows(m.by, m.at) || slices.Contains(limits.Conversations, q.room))
@@ -298,7 +321,7 @@ func (f *Finder) protection(holds *holdings, hits Hits,
 		if err != nil {
 			return nil, err
 		}
-		rooms, unlisted, err := f.recordedRooms(holds.s, e, asked)
+		rooms, unlisted, err := f.recordedRooms(ctx, holds.s, e, asked)
 		if err != nil {
 			return nil, err
 		}
@@ -356,7 +379,7 @@ func (f *Finder) CheckErasable(ctx context.Context, s *chat.State, events []even
 // recordedRooms returns the rooms that the record of a question names. unlisted says that it is an administrator's
 // search of all rooms, whose hits are not recorded.
 func (f *Finder) recordedRooms(
-	s *chat.State, e *event.Envelope, asked *question,
+	ctx context.Context, s *chat.State, e *event.Envelope, asked *question,
 ) (rooms []event.RoomID, unlisted bool, err error) {
 	rooms = []event.RoomID{asked.roomIn(s)}
 	switch v := e.Event.(type) {
@@ -366,30 +389,32 @@ func (f *Finder) recordedRooms(
 		if !v.Listed {
 			return rooms, asked.room == "", nil
 		}
-		hits, err := f.shown(s, e.Offset)
+		shown, err := f.shown(s, e.Offset)
 		if err != nil {
 			return nil, false, err
 		}
-		for _, hit := range hits {
+		for _, hit := range shown.Shown {
 			rooms = append(rooms, hit.Room)
 		}
+		ofFiles, err := f.roomsOfFiles(ctx, s, shown.Excerpts)
+		return append(rooms, ofFiles...), false, err
 	}
 	return rooms, false, nil
 }
 
-// shown returns the messages that a recorded read has listed.
-func (f *Finder) shown(s *chat.State, read event.Offset) ([]event.Hit, error) {
+// shown returns the messages and files that a recorded read has listed.
+func (f *Finder) shown(s *chat.State, read event.Offset) (none event.MessagesShown, _ error) {
 	if read == s.Offset() {
-		return nil, nil
+		return none, nil
 	}
 	e, err := f.event(read + 1)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	if v, ok := e.Event.(*event.MessagesShown); ok {
-		return v.Shown, nil
+		return *v, nil
 	}
-	return nil, nil
+	return none, nil
 }
 
 // query finds at least what the question has found.

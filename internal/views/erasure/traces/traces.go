@@ -21,6 +21,7 @@ import (
 	"parley/log/wire"
 	"parley/projections"
 	"parley/projections/chat"
+	"parley/projections/files"
 	"parley/projections/history"
 )
 
@@ -276,6 +277,8 @@ type Finder struct {
 	ReviewedUpTo func(context.Context, event.RoomID) (event.Offset, error)
 	// Reviews returns the review queue once it has the event at an offset. nil: there is none.
 	Reviews func(context.Context, event.Offset) (*reviews.Queue, error)
+	// Files returns the list of files once it has the event at an offset. nil: there is none.
+	Files func(context.Context, event.Offset) (*files.Files, error)
 	// Postings finds the events of a person. nil: the whole log is read.
 	Postings *auditindex.Index
 }

@@ -26,7 +26,8 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 	}
 	if c.FilesRevision < d.State.Head.FilesRevision {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
-			"cannot record the contents of file %s: files were read or removed meanwhile; try again", c.File)
+			"cannot record the contents of file %s: files were read or removed meanwhile; try again", c.File).
+			Because(chatcmd.CauseOutdatedFiles, "")
 	}
 	return rules.Decision{Events: []event.Draft{read}}, nil
 }
@@ -48,9 +49,9 @@ func (d Decider) FileReadDraft(read *event.FileRead) (event.Draft, error) {
 
 // eraseTextsOfFiles returns the events that erase what the log has of the contents of some removed files.
 func (d Decider) eraseTextsOfFiles(c *RemoveFiles) ([]event.Draft, error) {
-	if c.FilesRevision < d.State.Head.LastFileRead {
+	if !c.AllRead && c.FilesRevision < d.State.Head.LastFileRead {
 		return nil, refusal.InRoom(c.Room, refusal.CodeConflict,
-			"cannot remove the files: a file was read meanwhile; try again")
+			"cannot remove the files: a file was read meanwhile; try again").Because(chatcmd.CauseOutdatedFiles, "")
 	}
 	if len(c.Texts) == 0 {
 		return nil, nil
