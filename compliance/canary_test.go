@@ -186,6 +186,9 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.HideMessages{Room: board, Messages: []event.Posting{rude}, Seen: m.Head()})
 	extension := x()
 	file := m.do(mallory, &chat.UploadFile{Room: board, Size: 1, SHA256: m.hash(), Type: "text/" + x(), Extension: extension}).File
+	node(&chatcmd.RecordFileRead{File: file, Upload: m.Head(), Room: board, Uploader: mallory, FilesRevision: m.Head(),
+		Outcome: event.FileComplete, Text: x()})
+	admin(&chatcmd.SetFileReading{Off: true})
 	m.do(mallory, &chat.DownloadFile{Room: board, File: file, Extension: extension})
 	admin(&chat.ImportMessages{Room: board, Source: "old.test", Messages: []chat.ImportedMessage{{ID: 99, Author: mallory, PostedAt: 1, Story: true, Title: x(), Text: x(), RTF: `{\rtf1 ` + x() + `}`, Links: links(), Traits: m.traits()}}})
 	const leaver = "sip:leaver@contoso.test"

@@ -19,6 +19,9 @@ const unnamed = 24 * time.Hour
 // fresh is how long a content is kept that only removed files needed: it may have been uploaded again.
 const fresh = 20 * time.Minute
 
+// anyRevision is never outdated. It is for the removal of files that have all been read: none can get another text.
+const anyRevision = math.MaxUint64
+
 // pausedSince is Config.PausedSince.
 func (s *Service) pausedSince() (event.Offset, event.Time, bool) {
 	if s.cfg.PausedSince == nil {
@@ -113,13 +116,15 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	for _, f := range due {
 		c := rooms[f.Room]
 		if c == nil {
-			c = &chat.RemoveFiles{Room: f.Room, FilesRevision: revision, AllRead: true}
+			c = &chat.RemoveFiles{Room: f.Room, FilesRevision: anyRevision}
 			rooms[f.Room], out = c, append(out, c)
 		}
 		c.Files = append(c.Files, event.FileRef{File: f.ID, Offset: f.Offset, Size: f.Size})
 		c.Uploaders = append(c.Uploaders, f.By)
 		c.Texts = append(c.Texts, f.TextEvents()...)
-		c.AllRead = c.AllRead && f.Read != 0
+		if f.Read == 0 {
+			c.FilesRevision = revision
+		}
 		if c.Unposted = append(c.Unposted, 0); f.NeverPosted() {
 			c.Unposted[len(c.Unposted)-1] = f.At
 		}

@@ -8,7 +8,6 @@ import (
 
 	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
-	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -61,16 +60,21 @@ func (s *Service) Jobs(node Leader, delivered func() event.Offset) []jobs.Job {
 func (s *Service) remove(ctx context.Context, node Leader) error {
 	due, err := s.Due(ctx, s.cfg.Now())
 	for _, c := range due {
-		_, err := node.Submit(ctx, c)
-		refusal, isRefused := errors.AsType[*chat.Refusal](err)
-		if isRefused && refusal.Cause == chatcmd.CauseOutdatedFiles { // the next run knows the new text
-			continue
-		}
-		if err != nil {
+		if _, err := node.Submit(ctx, c); err != nil && !s.isOvertaken(ctx, c.(*chat.RemoveFiles), err) {
 			return err
 		}
 	}
 	return err
+}
+
+// isOvertaken reports whether a removal was refused because a file was read meanwhile. The next run repeats it.
+func (s *Service) isOvertaken(ctx context.Context, removal *chat.RemoveFiles, err error) bool {
+	refusal, isRefused := errors.AsType[*chat.Refusal](err)
+	if !isRefused || refusal.Code != chat.CodeConflict || s.cfg.Settled(ctx) != nil {
+		return false
+	}
+	revision, err := s.cfg.Index.Revision()
+	return err == nil && revision > removal.FilesRevision
 }
 
 // Removed waits until the leader has removed the files that no message links to any more. The error is chat.ErrUnavailable

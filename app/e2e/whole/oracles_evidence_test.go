@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/app/internal/datadir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/diskscan"
 )
@@ -123,6 +124,17 @@ func (w *world) erasedWords() map[string]string {
 	return erased
 }
 
+// erasedFileWords is erasedWords for the contents of the files of removed messages.
+func (w *world) erasedFileWords() map[string]string {
+	erased := map[string]string{}
+	for _, text := range w.words {
+		if text.kind == fileContent && text.erased {
+			erased[text.text] = text.text
+		}
+	}
+	return erased
+}
+
 // searchForErasedWords looks everywhere for erased texts. Archives and backups keep such texts, as the manual says.
 func searchForErasedWords(w *world, complain complaint) {
 	erased := w.erasedWords()
@@ -138,6 +150,12 @@ func searchForErasedWords(w *world, complain complaint) {
 		}
 		for text, files := range diskscan.Find(w.t, node.Data, erased) {
 			complain("an erased text is in a data directory", "%s in %s of %s", text, files, node.ID)
+		}
+		isSharedFile := func(name string) bool { return strings.HasPrefix(name, datadir.Files+"/") } // it goes later
+		for text, files := range diskscan.Find(w.t, node.Data, w.erasedFileWords()) {
+			if files = slices.DeleteFunc(files, isSharedFile); len(files) > 0 {
+				complain("the text of a removed file is in a data directory", "%s in %s of %s", text, files, node.ID)
+			}
 		}
 	}
 	for _, p := range w.online() {

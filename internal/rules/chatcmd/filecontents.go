@@ -20,6 +20,3 @@ type RecordFileRead struct {
 	Text    string            `wire:"9"`
 	Matches FileMatches       `wire:"10"` // from State.MatchFile; the leader refuses outdated ones with CodeConflict
 }
-
-// CauseOutdatedFiles is the cause of the refusal of a command whose FilesRevision is outdated.
-const CauseOutdatedFiles = "outdated_files"

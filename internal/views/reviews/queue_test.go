@@ -377,3 +377,22 @@ func TestRepeatedReportCountsLikeAFirstOne(t *testing.T) {
 		t.Errorf("got %+v and %v, want 3 open items", counts, err)
 	}
 }
+
+// A message can have a file before the pool has read it, so the review keeps all from the upload on.
+func TestFlaggedFileIsNeededFromItsUpload(t *testing.T) {
+	const file = "00000000-0000-4000-8000-0000000000f1"
+	for _, isRead := range []bool{true, false} {
+		log := projectionstest.NewLog(t)
+		queue, runner := runQueue(t, log, vfs.NewMem())
+		log.Add(event.Draft{Event: &event.FileRead{Upload: 77}}) // of another file
+		upload := log.Add(event.Draft{Event: &event.FileUploaded{File: file}})
+		if isRead {
+			log.Add(event.Draft{Event: &event.FileRead{File: file, Upload: upload}})
+		}
+		match := &event.ContentMatched{Outcome: event.OutcomeFlagged, ForRoom: "desk", File: file}
+		projectionstest.Wait(t, runner, log.Add(event.Draft{Event: match}))
+		if reviewed, err := queue.ReviewedUpTo("desk"); err != nil || reviewed != upload-1 {
+			t.Errorf("read: %t; got %d and %v, want %d", isRead, reviewed, err, upload-1)
+		}
+	}
+}

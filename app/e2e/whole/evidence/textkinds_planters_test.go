@@ -18,6 +18,9 @@ var planters = map[*textkinds.Kind]func(r *textRoom, word string){
 	textkinds.Messages:       func(r *textRoom, word string) { r.post(r.alice, word) },
 	textkinds.FileNames:      func(r *textRoom, word string) { r.post(r.alice, "a file", r.upload(word+".txt")) },
 	textkinds.FileExtensions: func(r *textRoom, word string) { r.post(r.alice, "a file", r.upload("a."+word)) },
+	textkinds.FileContents: func(r *textRoom, word string) {
+		r.post(r.alice, "a file", r.uploadAndAwaitReading("it says "+word))
+	},
 	textkinds.Reactions: func(r *textRoom, emoji string) {
 		r.asAlice("PUT %s/posts/%d/reactions/%s", r.path, r.post(r.bob, "news"), url.PathEscape(emoji))
 	},

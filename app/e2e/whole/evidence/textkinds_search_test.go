@@ -17,7 +17,8 @@ func (r *textRoom) checkSearches() {
 		if kind == textkinds.Reactions { // a search refuses an emoji
 			continue
 		}
-		start := wordOf(kind)[:7] // the record of a search for the whole word would be another copy
+		// The record of a search for the whole word would be another copy.
+		start := wordOf(kind)[:7] + "&file_contents=true"
 		byRoom += r.officer.Must("GET /messages?all_texts=true&filter=%s", start).Text
 		byTime += r.officer.Must("GET /messages/page?all_texts=true&filter=%s", start).Text
 		onlyMessages += r.officer.Must("GET /messages/page?filter=%s", start).Text
@@ -32,7 +33,7 @@ func (r *textRoom) checkSearches() {
 		return isMessage(k) && k.Owner == textkinds.Author
 	})
 	r.expectWords("the audit log", r.officer.Must("GET /log/events").Text, func(k *textkinds.Kind) bool {
-		return k.SeenBy != textkinds.UninvolvedOfficers
+		return k.SeenBy != textkinds.UninvolvedOfficers && k != textkinds.FileContents
 	})
 }
 

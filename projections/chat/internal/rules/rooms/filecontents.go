@@ -26,8 +26,7 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 	}
 	if c.FilesRevision < d.State.Head.FilesRevision {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
-			"cannot record the contents of file %s: files were read or removed meanwhile; try again", c.File).
-			Because(chatcmd.CauseOutdatedFiles, "")
+			"cannot record the contents of file %s: files were read or removed meanwhile; try again", c.File)
 	}
 	return rules.Decision{Events: []event.Draft{read}}, nil
 }
@@ -49,9 +48,9 @@ func (d Decider) FileReadDraft(read *event.FileRead) (event.Draft, error) {
 
 // eraseTextsOfFiles returns the events that erase what the log has of the contents of some removed files.
 func (d Decider) eraseTextsOfFiles(c *RemoveFiles) ([]event.Draft, error) {
-	if !c.AllRead && c.FilesRevision < d.State.Head.LastFileRead {
+	if c.FilesRevision < d.State.Head.LastFileRead {
 		return nil, refusal.InRoom(c.Room, refusal.CodeConflict,
-			"cannot remove the files: a file was read meanwhile; try again").Because(chatcmd.CauseOutdatedFiles, "")
+			"cannot remove the files: a file was read meanwhile; try again")
 	}
 	if len(c.Texts) == 0 {
 		return nil, nil

@@ -70,7 +70,6 @@ type RemoveFiles struct {
 	Texts []event.Offset
 	// FilesRevision is the revision of the list of files from before the sender looked up Texts.
 	FilesRevision event.Offset
-	AllRead       bool // each file had been read by then, so none can have got a text since
 }
 
 func (m *RemoveFiles) Code(c *wire.Coder) {
@@ -80,7 +79,6 @@ func (m *RemoveFiles) Code(c *wire.Coder) {
 	wire.Strs(c, 4, &m.Uploaders)
 	wire.Subs(c, 5, &m.Texts, func(o *event.Offset, c *wire.Coder) { wire.Uint(c, 1, o) })
 	wire.Uint(c, 6, &m.FilesRevision)
-	c.Bool(7, &m.AllRead)
 }
 
 // MaxFilesRemoved is the maximum number of files in one RemoveFiles.

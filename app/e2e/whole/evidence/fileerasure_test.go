@@ -1,0 +1,160 @@
+package evidence
+
+import (
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/app/e2e/whole/internal/pooltest"
+	"parley/app/internal/datadir"
+	"parley/internal/export/verdict"
+	"parley/internal/testutil/diskscan"
+	"parley/internal/testutil/suite"
+	"parley/internal/text/textkinds"
+	"parley/webfront/browser"
+)
+
+// uploadAndAwaitReading stores a file of Alice, and returns it as a post has it once the pool has read it.
+func (r *textRoom) uploadAndAwaitReading(content string) string {
+	stored := r.asAlice("POST %s/files/%s?name=a.txt&size=%d %s", r.path, rand.Text(), len(content), content)
+	pooltest.Until(r.t, "the reading of a file", func() bool {
+		return slices.Contains(r.kindsWith(content), textkinds.FileContents)
+	})
+	return fmt.Sprintf(`{"id":%q,"name":"a.txt"}`, pooltest.Decode[browser.Upload](r.t, stored).File.ID)
+}
+
+// kindsWith returns the kind of each text in the audit log that contains some words.
+func (r *textRoom) kindsWith(words string) (kinds []*textkinds.Kind) {
+	for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
+		for text := range textkinds.Of(&e) {
+			if strings.Contains(text.Value, words) {
+				kinds = append(kinds, text.Kind)
+			}
+		}
+	}
+	return kinds
+}
+
+// awaitGone waits until no event has a word, and checks that only the files of users, which go later, still have it.
+func (r *textRoom) awaitGone(word string) {
+	pooltest.Until(r.t, "the erasure of "+word, func() bool { return len(r.kindsWith(word)) == 0 })
+	r.pool.AwaitErasure()
+	for _, node := range r.pool.Nodes {
+		for _, file := range diskscan.Find(r.t, node.Data, map[string]string{word: word})[word] {
+			if !strings.HasPrefix(file, datadir.Files+"/") {
+				r.t.Errorf("node %s still has %s in %s", node.ID, word, file)
+			}
+		}
+	}
+}
+
+// wantKept checks that the audit log has a word in some number of texts.
+func (r *textRoom) wantKept(word string, texts int) {
+	r.t.Helper()
+	r.pool.AwaitErasure()
+	if got := len(r.kindsWith(word)); got != texts {
+		r.t.Errorf("%d texts have %s, want %d", got, word, texts)
+	}
+}
+
+const flagFiles = `PUT /content-policies/Bribes {"action":"flag","terms":["kickback"],"files":true}`
+
+func TestTextAndPassageOfAFileGoWithTheFile(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const word, marker = "qzjxvkwpfb", "wbfpkvxjzq"
+	r := newTextRoom(t, 1)
+	r.officer.Must(flagFiles)
+	file := r.uploadAndAwaitReading("a kickback " + word)
+	first, second := r.post(r.alice, "one", file), r.post(r.alice, "two", file)
+	r.closeItems("seen")
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, first)
+	r.officer.Must(`POST %s/messages/remove {"user_uri":["alice"],"filter":"kickback","remove":true}`, r.path)
+	r.wantKept(word, 2)
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, second)
+	r.awaitGone(word)
+
+	r.post(r.alice, "three", r.uploadAndAwaitReading("a kickback "+marker))
+	r.closeItems("seen")
+	r.officer.Must(`PUT /holds/Matter {"user_uri":["alice"]}`)
+	r.officer.Must("POST /users/alice/erase {}")
+	r.wantKept(marker, 2)
+	r.officer.Must("DELETE /holds/Matter")
+	r.awaitGone(marker)
+}
+
+func TestOpenReviewKeepsAFlaggedFile(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const posted, unposted, unflagged = "qzjxvkwpfb", "wbfpkvxjzq", "vkqjzxbpwf"
+	r := newTextRoom(t, 1)
+	r.officer.Must(flagFiles)
+	r.officer.Must(`PATCH /categories/Texts {"retention_days":1}`)
+	r.post(r.alice, "earlier", r.uploadAndAwaitReading("an invoice "+unflagged))
+	r.post(r.alice, "flagged", r.uploadAndAwaitReading("a kickback "+posted))
+	r.uploadAndAwaitReading("a kickback " + unposted)
+	r.pool.PassDays(3)
+	r.awaitGone(unflagged)
+	r.wantKept(posted, 2)
+	r.wantKept(unposted, 2)
+	r.closeItems("seen")
+	r.awaitGone(posted)
+	r.awaitGone(unposted)
+}
+
+func TestRemovalErasesSearchesThatQuoteAFile(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	id := r.post(r.alice, "see this", r.uploadAndAwaitReading("the falcon invoice, account 998877, for the kestrel"))
+	r.pool.AwaitProjections()
+	r.as(r.bob, "GET /messages?text=998877")
+	r.as(r.bob, "GET /messages?text=falcon&file_contents=true")
+	r.officer.Must("GET /messages/page?filter=kestrel&file_contents=true")
+	r.as(r.bob, "GET /messages?text=invoice") // it was not about files, and quotes nothing
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
+	for _, word := range []string{"998877", "falcon", "kestrel"} {
+		r.wantKept(word, 0)
+	}
+	r.wantKept("invoice", 1)
+}
+
+func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const word = "qzjxvkwpfb"
+	r, archive := newTextRoom(t, 1), t.TempDir()
+	r.officer.Must(`PUT /feeds/archive {"adapter":"jsonl","every":"0s","options":{"dir":%q}}`, archive)
+	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice "+word))
+	r.uploadAndAwaitReading("a draft " + word + " that is never posted")
+	check := func(when string) {
+		r.pool.AwaitErasure()
+		for _, query := range []string{"format=jsonl", "format=csv", "format=jsonl&user=alice", "format=rsmf"} {
+			zipped := r.officer.Must("GET /case/zip?version=7&files=false&%s", query).Text
+			files := pooltest.ZipContents(t, zipped, "")
+			got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
+			missesText := slices.ContainsFunc(got.Gaps, func(gap verdict.Gap) bool { return gap.Kind == verdict.Erased })
+			if strings.Contains(files, word) || missesText || got.Result == verdict.NotProven {
+				t.Errorf("%s, %s has the text: %t, and the verdict %+v", when, query, strings.Contains(files, word), got)
+			}
+			if strings.Contains(query, "user=") && strings.Contains(files, `"file_read"`) {
+				t.Errorf("%s, the export of a person selects the reading", when)
+			}
+		}
+		for _, path := range []string{"/log/events", "/data/export", "/log/state?room=Desk&at=" + fmt.Sprint(r.pool.Head())} {
+			if strings.Contains(r.officer.Must("GET %s", path).Text, word) {
+				t.Errorf("%s, %s has the text", when, path)
+			}
+		}
+		r.checkProven("the feed "+when, r.officer.Must("GET /feeds/archive/proof/zip").Text)
+		for text, files := range diskscan.Find(t, archive, map[string]string{"text": word, "mark": `"erased":true`}) {
+			t.Errorf("%s, the archive has the %s in %v", when, text, files)
+		}
+	}
+	check("before the removal")
+	r.pool.PassDays(2)
+	pooltest.Until(t, "the erasure of the draft", func() bool { return len(r.kindsWith(word)) == 1 })
+	check("after the removal")
+}
