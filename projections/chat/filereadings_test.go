@@ -12,7 +12,7 @@ import (
 // readingOfNewFile imports a file, and returns the command that records its text as of then.
 func (o *office) readingOfNewFile() *chatcmd.RecordFileRead {
 	id := event.FileID(o.env().NewID())
-	o.must(admin, &ImportFile{File: id, Room: o.desk, SHA256: make([]byte, 32)})
+	o.must(admin, &ImportFile{File: id, Room: o.desk, Size: 1, SHA256: make([]byte, 32)})
 	return &chatcmd.RecordFileRead{File: id, Upload: o.s.Offset(), Room: o.desk, Uploader: admin.By, Imported: true,
 		FilesRevision: o.s.Offset(), Outcome: event.FileComplete, Text: "a kickback"}
 }
@@ -26,7 +26,7 @@ func TestReadingsAndRemovalsOfFilesDoNotOvertakeEachOther(t *testing.T) {
 		}
 	}
 	removalOf := func(c *chatcmd.RecordFileRead) *RemoveFiles {
-		return &RemoveFiles{Room: o.desk, Files: []event.FileRef{{File: c.File, Offset: c.Upload}},
+		return &RemoveFiles{Room: o.desk, Files: []event.FileRef{{File: c.File, Offset: c.Upload, Size: 1}},
 			Unposted: []event.Time{0}, FilesRevision: o.s.Offset()}
 	}
 

@@ -128,7 +128,7 @@ func (w *world) erasedWords() map[string]string {
 func (w *world) erasedFileWords() map[string]string {
 	erased := map[string]string{}
 	for _, text := range w.words {
-		if text.kind == fileContent && text.erased {
+		if text.kind == fileContent && text.message != nil && text.message.versions[0].erased {
 			erased[text.text] = text.text
 		}
 	}

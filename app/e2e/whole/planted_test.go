@@ -213,6 +213,11 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { return nil }
 			return v.store.Purge(ctx)`,
 	}},
+	{"erasure", "the text of a removed file is in a data directory", "share-file#1 post#2 clear-room#3", planted.Bug{
+		Name: "a removal leaves the text of a file", File: "webfront/files/clean.go",
+		Is:      "c.Texts = append(c.Texts, f.TextEvents()...)",
+		Becomes: "if !BUG { c.Texts = append(c.Texts, f.TextEvents()...) }",
+	}},
 	{"export and import", "an empty pool refuses an export: rule R1", "deny#7", planted.Bug{
 		Name: "an import applies today's rules to old rows", File: "webfront/transfer/internal/importer/restoring.go",
 		Is: "|| r.categories[category]", Becomes: "|| !BUG && r.categories[category]",
