@@ -51,7 +51,6 @@ func (a *API) setFileReading(w http.ResponseWriter, r *http.Request) error {
 	if err := a.Pool.State().CheckFormat(&event.FileReadingSet{}); err != nil { // an older leader lacks the command
 		return err
 	}
-	return a.core.Submit(w, r, o, &chatcmd.SetFileReading{Off: r.Method == http.MethodDelete}, func(chat.Outcome) error {
-		return a.showFileReading(r.Context(), w)
-	})
+	command := &chatcmd.SetFileReading{Off: r.Method == http.MethodDelete}
+	return a.core.Submit(w, r, o, command, func(chat.Outcome) error { return a.showFileReading(r.Context(), w) })
 }

@@ -1365,6 +1365,9 @@ components:
         exact_case:
           description: words and phrases match only in their own case
           type: boolean
+        files:
+          description: it also checks the contents of uploaded files
+          type: boolean
         name:
           type: string
         notes:
@@ -1387,6 +1390,9 @@ components:
           items:
             type: string
           type: array
+        unreadable:
+          description: 'allow, flag or block: for a file that cannot be read completely'
+          type: string
         users:
           description: 'whose texts it checks; none: everybody''s'
           items:
@@ -1414,6 +1420,9 @@ components:
         exact_case:
           description: words and phrases match only in their own case
           type: boolean
+        files:
+          description: also check the contents of uploaded files
+          type: boolean
         notice:
           description: for the author of a text that is warned of or blocked
           type: string
@@ -1431,6 +1440,9 @@ components:
         terms_file:
           description: 'instead of terms: a text or CSV file, in base64'
           type: string
+        unreadable:
+          description: 'with files: allow, flag or block one that cannot be read'
+          type: string
         user:
           description: 'accounts, groups, units or domains; none: everybody'
           items:
@@ -1442,6 +1454,10 @@ components:
         erased:
           description: skipped, because the author's text was erased or replaced
           type: integer
+        files:
+          allOf:
+            - $ref: '#/components/schemas/TrialOnFiles'
+          description: only for a policy that checks files
         imported:
           description: 'imported messages that were skipped: 0 since release 0.6'
           type: integer
@@ -2659,6 +2675,34 @@ components:
           description: it has delivered nothing since it was last set or resumed, so its target may not work
           type: boolean
       type: object
+    FileReading:
+      properties:
+        failed:
+          description: damaged files, and those that have reached a limit of the reader
+          type: integer
+        "on":
+          type: boolean
+        other_type:
+          description: files of a type for which there is no reader
+          type: integer
+        partly_read:
+          description: the text is too long, or a part of the file is unreadable
+          type: integer
+        password:
+          description: encrypted files
+          type: integer
+        read:
+          type: integer
+        scan:
+          description: files with only pictures
+          type: integer
+        waiting:
+          description: files that have not been read yet
+          type: integer
+        waits_for_upgrade:
+          description: reading begins with pool upgrade finish
+          type: boolean
+      type: object
     Finding:
       properties:
         caused_by:
@@ -3285,6 +3329,10 @@ components:
           type: string
         erased:
           type: boolean
+        file:
+          allOf:
+            - $ref: '#/components/schemas/ReviewFile'
+          description: whose contents are under review; not if its upload was blocked
         item:
           description: its id, such as 1-4711
           type: string
@@ -3341,6 +3389,9 @@ components:
           items:
             $ref: '#/components/schemas/Said'
           type: array
+        unread:
+          description: why a file was not read completely, if a policy objects
+          type: string
         verdict:
           description: the latest one
           type: string
@@ -4789,6 +4840,16 @@ components:
         name:
           type: string
       type: object
+    ReviewFile:
+      properties:
+        id:
+          type: string
+        name:
+          description: its id and extension, if no message has it
+          type: string
+        size:
+          type: integer
+      type: object
     ReviewItem:
       properties:
         action_summary:
@@ -4857,6 +4918,7 @@ components:
         policy:
           type: string
         term:
+          description: 'empty: the policy objects to an unreadable file'
           type: string
       type: object
     ReviewQueue:
@@ -4899,7 +4961,7 @@ components:
     ReviewText:
       properties:
         field:
-          description: text, title, file or more, as in a message of a conversation
+          description: text, title, file or more, as in a message; or passage, from a file
           type: string
         parts:
           description: together they are the text
@@ -5801,6 +5863,9 @@ components:
         excepted:
           description: further messages, in which an exception cancels it
           type: integer
+        files:
+          description: files that match it
+          type: integer
         hits:
           description: messages that match it
           type: integer
@@ -5956,6 +6021,17 @@ components:
           type: array
         what_if:
           type: boolean
+      type: object
+    TrialOnFiles:
+      properties:
+        checked:
+          type: integer
+        matched:
+          description: of these, those that contain a term
+          type: integer
+        unreadable:
+          description: of the checked files, those that were not read completely
+          type: integer
       type: object
     Unbound:
       properties:
@@ -10709,6 +10785,81 @@ paths:
       x-roles:
         - administrator
         - auditor
+        - compliance-officer
+  /file-reading:
+    delete:
+      operationId: deleteFileReading
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FileReading'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Stop reading the contents of files
+      x-right: supervision.change
+      x-roles:
+        - administrator
+        - compliance-officer
+    get:
+      operationId: getFileReading
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FileReading'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Whether the pool reads the contents of files, and the number of files by outcome
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
+        - compliance-officer
+    post:
+      operationId: postFileReading
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FileReading'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Read the contents of files again
+      x-right: supervision.change
+      x-roles:
+        - administrator
         - compliance-officer
   /findings:
     get:

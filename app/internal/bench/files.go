@@ -205,8 +205,9 @@ func samplePDF(text *sampletext.Text, pages int) string {
 		fmt.Fprintf(&table, "%010d 00000 n \n", file.Len())
 		fmt.Fprintf(&file, "%d 0 obj\n%s\nendobj\n", i+1, object)
 	}
-	const end = "xref\n0 %[1]d\n0000000000 65535 f \n%[2]strailer\n<</Size %[1]d/Root 1 0 R>>\nstartxref\n%[3]d\n%%%%EOF\n"
-	fmt.Fprintf(&file, end, len(objects)+1, &table, file.Len())
+	tableAt, size := file.Len(), len(objects)+1
+	fmt.Fprintf(&file, "xref\n0 %d\n0000000000 65535 f \n%s", size, &table)
+	fmt.Fprintf(&file, "trailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF\n", size, tableAt)
 	return file.String()
 }
 
