@@ -5,14 +5,17 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// maxDirectory bounds the directory of a ZIP archive, which archive/zip keeps in memory.
-const maxDirectory = 4 << 20
+const (
+	// maxDirectory bounds the directory of a ZIP archive, which archive/zip keeps in memory.
+	maxDirectory = 4 << 20
+	// maxRereads is how often the bytes of an archive may be read. Only entries that overlap need more.
+	maxRereads = 4
+)
 
 // A part is an entry of a ZIP archive.
 type part struct {
@@ -41,7 +44,7 @@ func (r *reading) archive(content *io.SectionReader) {
 		r.miss(Failed)
 		return
 	}
-	source.remaining = math.MaxInt64
+	source.remaining = maxRereads * content.Size()
 	has := func(name string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return strings.EqualFold(f.Name, name) })
 	}
@@ -120,7 +123,8 @@ func (r *reading) readPart(p part, v visitor) {
 	}
 	defer content.Close()
 	isHTML := strings.EqualFold(p.root, "html") || htmlExtensions[extensionOf(p.Name)]
-	if p.root != "" && !p.picture && !isHTML {
+	isXML := p.root != "" || extensionOf(p.Name) == "xml" // the root may come after a long comment
+	if isXML && !p.picture && !isHTML {
 		r.walk(content, v)
 		return
 	}

@@ -82,6 +82,9 @@ func (r *reading) decode(source []byte, charset string) string {
 	page, _ := textEncoding(source)
 	if page == nil {
 		page = codePageNamed(charset)
+		if page == nil && bytes.Contains(source, []byte(toJapanese)) && isASCII(source) {
+			page = japanese.ISO2022JP
+		}
 		if page != japanese.ISO2022JP && utf8.Valid(source) {
 			r.missUnknownCharset(charset)
 			return string(source)
@@ -106,6 +109,13 @@ func (r *reading) decode(source []byte, charset string) string {
 		}
 	}
 	return decoded.String()
+}
+
+// toJapanese is the escape with which ISO-2022-JP leaves ASCII.
+const toJapanese = "\x1b$B"
+
+func isASCII(source []byte) bool {
+	return !bytes.ContainsFunc(source, func(c rune) bool { return c >= utf8.RuneSelf })
 }
 
 // missUnknownCharset notes the encodings that we cannot decode, and that look like ASCII.

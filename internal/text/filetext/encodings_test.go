@@ -50,6 +50,7 @@ func TestEncodings(t *testing.T) {
 	}
 	check(t, []example{
 		{"joined files", "txt", "für\nf\xfcr", Complete, "für\nfür"},
+		{"ISO-2022-JP", "txt", "\x1b$BF|K\\\x1b(B", Complete, "日本"},
 		{"one wrong byte", "txt", german + " \xa3", Complete, german + " £"},
 	})
 	if got := read("words "+strings.Repeat("\x81\xff\x90\xff\x8d\xff", 20), "txt"); got.Outcome != Partial {

@@ -236,6 +236,47 @@ func TestOffice(t *testing.T) {
 	})
 }
 
+// Each of these places was a way to keep a word out of the text of a file that counted as read.
+func TestWordsInUnusualPlaces(t *testing.T) {
+	words := line(run("words"))
+	numberFormat := func(code string) string {
+		return xlsx("", "s.xml", `<styleSheet><numFmts><numFmt formatCode='`+code+`'/></numFmts></styleSheet>`)
+	}
+	openDocument := func(body string) string { return "<office:document>" + body + "</office:document>" }
+	for name, content := range map[string]string{
+		"custom XML":           docx(words, "customXml/item1.xml", "<deal><row>kickback</row></deal>"),
+		"custom attribute":     docx(words, "customXml/item1.xml", `<deal kind="kickback"/>`),
+		"property":             docx(words, "docProps/app.xml", "<Properties><Company>kickback</Company></Properties>"),
+		"XML comment":          docx(words + "<!--kickback-->"),
+		"late root":            docx(words, "h.xml", strings.Repeat(" ", 9000)+line(run("kick")+run("back"))),
+		"list's format":        docx(words + `<w:lvlText w:val="kickback %1."/>`),
+		"field without result": docx(line("<w:instrText>MACROBUTTON x kickback</w:instrText>")),
+		"symbol":               docx(line(run("kic") + `<w:sym w:char="006B"/>` + run("back"))),
+		"tooltip":              docx(words + `<w:hyperlink w:tooltip="kickback"/>`),
+		"formula":              xlsx(`<c t="str"><f>IF(A1,"kickback","no")</f><v>no</v></c>`),
+		"list of choices":      xlsx(`<dataValidation><formula1>"fee,kickback"</formula1></dataValidation>`),
+		"format of text":       numberFormat(`;;;"kick"\b"ack"`),
+		"hidden letter": openDocument(`<style name="T1"><text-properties display="none"/></style>` +
+			`<p>kick<span style-name="T1">x</span>back</p>`),
+		"button":              openDocument(`<form:button form:label="kickback"/>`),
+		"outside a paragraph": openDocument("<deal>kickback</deal>"),
+		"comment in brackets": "<p>words<!--[kickback]-->",
+		"only for Outlook":    "<p>words<!--[if mso]><p>kickback</p><![endif]-->",
+		"style sheet":         `<style>p::after { content: "kickback" }</style><p>words`,
+	} {
+		if got := read(content, ""); got.Outcome != Complete || !strings.Contains(got.Text, "kickback") {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+	check(t, []example{
+		{"settings of Word", "", docx(words + `<wp:posOffset>914400</wp:posOffset><w:fldSimple w:instr=" PAGE "/>` +
+			`<w:lvlText w:val="%1."/>`), Complete, "words"},
+		{"settings of Outlook", "", "<p>words<!--[if mso]><xml><a>96</a></xml><![endif]-->", Complete, "words"},
+		{"Excel's queries", "", docx(words, "customXml/item1.xml", "<DataMashup>AA</DataMashup>"), Partial, "words"},
+		{"picture in RTF", "", `{\rtf1{\fonttbl{\f0 Serif;}}{\pict 00}}`, Partial, "Serif"},
+	})
+}
+
 func TestNumberFormats(t *testing.T) {
 	for _, c := range []struct {
 		number     float64

@@ -3,6 +3,7 @@ package filetext
 import (
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -43,9 +44,7 @@ func (r *reading) html(source string) {
 			}
 			return
 		case html.CommentToken:
-			if comment := string(tokens.Text()); !strings.HasPrefix(comment, "[") { // "[if mso]" has only settings
-				r.label(comment)
-			}
+			r.htmlComment(string(tokens.Text()))
 		case html.TextToken:
 			r.htmlText(string(tokens.Text()), inside)
 		case html.StartTagToken, html.SelfClosingTagToken, html.EndTagToken:
@@ -60,9 +59,28 @@ func (r *reading) html(source string) {
 	}
 }
 
+var (
+	// conditionalComment matches the start of a comment whose HTML only Outlook and Word show.
+	conditionalComment = regexp.MustCompile(`^\[(if [^\]]*|endif)\]>?`)
+	// conditionalMarkup matches the tags and the settings in it.
+	conditionalMarkup = regexp.MustCompile(`(?s)<xml>.*?(</xml>|$)|<style.*?(</style>|$)|<[^>]*(>|$)`)
+	// styleContent matches the text that a style sheet adds to a page.
+	styleContent = regexp.MustCompile(`content\s*:\s*["']([^"']*)`)
+)
+
+func (r *reading) htmlComment(comment string) {
+	if start := conditionalComment.FindString(comment); start != "" {
+		comment = html.UnescapeString(conditionalMarkup.ReplaceAllString(comment[len(start):], " "))
+	}
+	r.label(comment)
+}
+
 func (r *reading) htmlText(words, inside string) {
 	switch inside {
 	case "style":
+		for _, match := range styleContent.FindAllStringSubmatch(words, -1) {
+			r.labelIfWords(match[1])
+		}
 	case "script", "rt", "rp":
 		r.label(words)
 	default:
@@ -95,7 +113,7 @@ func (r *reading) htmlAttribute(element, key, value string) {
 	switch {
 	case key == "srcdoc", embeds && strings.HasPrefix(value, "data:"):
 		r.miss(OtherType)
-	case key == "alt", key == "title", key == "value", key == "placeholder":
+	case key == "alt", key == "title", key == "value", key == "placeholder", key == "label":
 		r.label(value)
 	case element == "a" && key == "href" && !strings.HasPrefix(value, "#"):
 		r.label(value)

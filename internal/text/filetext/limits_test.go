@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/flate"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -51,7 +52,8 @@ func TestBadInputIsBounded(t *testing.T) {
 			"s.xml", "<sst><si><t>first "+strings.Repeat("a", 30_000)+"</t></si></sst>"),
 		"nested documents": nestedDocument,
 		"nested mails":     nestedMail,
-		"many parts":       "Subject: first\nContent-Type: multipart/mixed; boundary=b\n\n" + strings.Repeat("--b\n", 1e5),
+		"many parts": "Subject: first\nContent-Type: multipart/mixed; boundary=b\n\n" +
+			strings.Repeat("--b\n", 1e5),
 		"long text":        "first " + strings.Repeat("ü", MaxText),
 		"long PDF":         "%PDF-1.7\nfirst " + strings.Repeat("ü", MaxText),
 		"nested RTF":       `{\rtf1 first` + strings.Repeat("{", 1<<20),
@@ -79,6 +81,20 @@ func TestUnpackingIsLimitedForAllPartsTogether(t *testing.T) {
 	r.file(io.NewSectionReader(strings.NewReader(content), 0, int64(len(content))), "")
 	if got := r.result(); got != (Result{Partial, "first\nwords\nwords"}) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestOverlappingEntriesAreNotReadAgainAndAgain(t *testing.T) {
+	padding := fmt.Sprint("<a>", rand.New(rand.NewPCG(1, 2)).Perm(20_000), "</a>")
+	archive := docx(line(run("first")), "padding.xml", padding)
+	const entrySize, endSize, copies = 46, 22, 100
+	at := strings.LastIndex(archive, "padding.xml") - entrySize
+	entries := strings.Repeat(archive[at:at+entrySize+len("padding.xml")], copies)
+	end := []byte(archive[len(archive)-endSize:])
+	binary.LittleEndian.PutUint16(end[10:], 3+copies)
+	binary.LittleEndian.PutUint32(end[12:], binary.LittleEndian.Uint32(end[12:])+uint32(len(entries)))
+	if got := read(archive[:len(archive)-endSize]+entries+string(end), ""); got.Outcome == Complete {
+		t.Errorf("all %d entries were read", copies)
 	}
 }
 

@@ -5,14 +5,19 @@ import (
 	"cmp"
 	"encoding/base64"
 	"io"
+	"maps"
 	"mime"
 	"net/mail"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-const maxHeader = 1 << 20
+const (
+	maxHeader    = 1 << 20
+	maxSignature = 64 << 10
+)
 
 var (
 	headerField     = regexp.MustCompile(`^(From \S+ .*\n)?[A-Za-z][\w-]*:`)
@@ -76,17 +81,14 @@ func (r *reading) mailPart(source []byte, depth int) {
 		r.miss(Failed) // its body may be encoded
 		return
 	}
-	for _, field := range []string{"Subject", "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Date"} {
-		for _, value := range header[field] {
-			r.text.line(r.headerText(value))
-		}
-	}
+	r.mailHeader(header)
 	mediaType, parameters := parseMediaType(header.Get("Content-Type"))
 	disposition, dispositionParameters := parseMediaType(header.Get("Content-Disposition"))
 	name := r.headerText(cmp.Or(dispositionParameters["filename"], parameters["name"]))
 	r.label(name)
 	body = r.transferDecoded(body, header.Get("Content-Transfer-Encoding"))
 	_, isText := textEncoding(body)
+	canBeReferredTo := header.Get("Content-Id") != "" || header.Get("Content-Location") != ""
 	switch {
 	case mediaType == "multipart/encrypted":
 		r.miss(Password)
@@ -94,8 +96,8 @@ func (r *reading) mailPart(source []byte, depth int) {
 		r.multipart(body, parameters["boundary"], depth)
 	case mediaType == "message/rfc822":
 		r.mailPart(body, depth+1)
-	case strings.HasSuffix(mediaType, "-signature") && len(body) < 64<<10: // S/MIME and PGP
-	case isPicture(body) && disposition != "attachment" && header.Get("Content-Id")+header.Get("Content-Location") != "":
+	case strings.HasSuffix(mediaType, "-signature") && len(body) < maxSignature && signatureStart.Match(body):
+	case isPicture(body) && disposition != "attachment" && canBeReferredTo:
 		r.pictures = true // it is shown inside the text, like a logo
 	case mediaType == "text/html" && isText:
 		r.html(r.decode(r.clip(body, maxMarkup), cmp.Or(parameters["charset"], declaredCharset(body))))
@@ -107,6 +109,32 @@ func (r *reading) mailPart(source []byte, depth int) {
 		r.plain(words, extensionOf(name))
 	default:
 		r.include(r.embedded(body, name))
+	}
+}
+
+var (
+	// shownFields are the fields that mail programs show.
+	shownFields = []string{"Subject", "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Date"}
+	// technicalField matches the names of the fields that have only formats, identifiers and signatures.
+	technicalField = regexp.MustCompile(`(?i)^(content-(type|transfer-encoding|disposition|id|length)$|mime-version|` +
+		`message-id|references|in-reply-to|thread-index|dkim-|arc-|x-(ms|microsoft|forefront|google|gm)-)`)
+	// signatureStart matches the first bytes of a signature of S/MIME or PGP. A byte that is not UTF-8 matches FFFD.
+	signatureStart = regexp.MustCompile(`^(0\x{fffd}|\s*-----BEGIN PGP SIGNATURE)`)
+)
+
+// mailHeader adds the fields that people see to the text, and the others as labels.
+func (r *reading) mailHeader(header mail.Header) {
+	for _, field := range shownFields {
+		for _, value := range header[field] {
+			r.text.line(r.headerText(value))
+		}
+	}
+	for _, field := range slices.Sorted(maps.Keys(header)) {
+		if !slices.Contains(shownFields, field) && !technicalField.MatchString(field) {
+			for _, value := range header[field] {
+				r.label(field + ": " + r.headerText(value))
+			}
+		}
 	}
 }
 

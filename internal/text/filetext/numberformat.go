@@ -124,6 +124,19 @@ func literal(token string) string {
 	return token
 }
 
+// formatWords returns the fixed text in a format code, which a cell shows beside its value or instead of it.
+func formatWords(code string) string {
+	var words strings.Builder
+	for _, token := range formatToken.FindAllString(code, maxFormatCode) {
+		if token[0] == '"' || token[0] == '\\' || strings.HasPrefix(token, "[$") {
+			words.WriteString(literal(token))
+		} else {
+			words.WriteByte(' ')
+		}
+	}
+	return words.String()
+}
+
 func isDigitToken(token string) bool { return token == "0" || token == "#" || token == "?" }
 
 func formatDigits(number float64, tokens []string) string {

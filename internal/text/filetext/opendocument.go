@@ -37,10 +37,16 @@ var (
 		creator-initials ruby-text note-citation`)
 	// openDocumentSkipped have text that nobody wrote.
 	openDocumentSkipped = setOf("binary-data date-string page-number page-count sheet-name")
+	// openDocumentSettings have such text outside paragraphs. Any other text there becomes a label.
+	openDocumentSettings = setOf(`config-item generator creation-date print-date date editing-cycles editing-duration
+		language text currency-symbol fill-character DigestValue SignatureValue X509Certificate`)
 	// openDocumentLabelAttributes lists for each element the attributes that are labels.
 	openDocumentLabelAttributes = map[string][]string{
 		"a": {"href"}, "hidden-text": {"string-value"}, "user-field-decl": {"string-value"},
 		"text": {"current-value"}, "textarea": {"current-value"}, "table-cell": {"string-value"},
+		"conditional-text": {"string-value-if-true", "string-value-if-false"}, "label": {"value"},
+		"button": {"label"}, "checkbox": {"label"}, "radio": {"label"}, "fixed-text": {"label"}, "frame": {"label"},
+		"option": {"label"}, "item": {"label"}, "combobox": {"current-value"}, "formatted-text": {"current-value"},
 	}
 )
 
@@ -52,6 +58,10 @@ type openDocument struct {
 	inPlaceholder bool
 	cellValue     string // the number in the open cell
 	cellStart     int    // where the open cell begins in the text
+
+	style        string          // the name of the style that is being defined
+	hiddenStyles map[string]bool // the styles that hide their text
+	spans        []change        // for each open span, whether it is hidden
 }
 
 func (d *openDocument) start(e element) {
@@ -63,11 +73,27 @@ func (d *openDocument) start(e element) {
 	}
 	switch e.name {
 	case "s":
-		d.run(" ", unchanged)
+		d.run(" ", d.change())
 	case "tab":
-		d.run("\t", unchanged)
+		d.run("\t", d.change())
 	case "line-break":
-		d.run("\n", unchanged)
+		d.run("\n", d.change())
+	case "style":
+		d.style = e.attribute("name")
+	case "text-properties":
+		if e.attribute("display") == "none" {
+			d.hideStyle()
+		}
+	case "span":
+		c := d.change()
+		if d.hiddenStyles[e.attribute("style-name")] {
+			c = removed
+		}
+		d.spans = append(d.spans, c)
+	case "list-level-style-number", "outline-level-style":
+		d.labelIfWords(e.attribute("num-prefix") + " " + e.attribute("num-suffix"))
+	case "content-validation":
+		d.labelQuoted(e.attribute("condition"))
 	case "spreadsheet":
 		d.isSpreadsheet = true
 	case "table":
@@ -77,6 +103,7 @@ func (d *openDocument) start(e element) {
 	case "table-cell", "covered-table-cell":
 		d.text.separate('\t')
 		d.inCells++
+		d.labelQuoted(e.attribute("formula"))
 		d.cellValue, d.cellStart = e.attribute("value"), len(d.text.bytes)
 	case "change-track-table-cell": // the value before a tracked change
 		d.label(e.attribute("value"))
@@ -94,10 +121,33 @@ func (d *openDocument) start(e element) {
 	}
 }
 
+func (d *openDocument) hideStyle() {
+	const maxName = 256
+	if len(d.hiddenStyles) >= maxStyles || len(d.style) > maxName {
+		d.miss(Failed)
+		return
+	}
+	if d.hiddenStyles == nil {
+		d.hiddenStyles = map[string]bool{}
+	}
+	d.hiddenStyles[d.style] = true
+}
+
+func (d *openDocument) change() change {
+	if len(d.spans) == 0 {
+		return unchanged
+	}
+	return d.spans[len(d.spans)-1]
+}
+
 func (d *openDocument) characters(in element, s string) {
 	isChangeDate := in.name == "date" && (in.parent == "annotation" || in.parent == "change-info")
-	if len(d.open) > 0 && !d.inPlaceholder && !openDocumentSkipped[in.name] && !isChangeDate {
-		d.run(sourceLayout.Replace(s), unchanged)
+	switch {
+	case d.inPlaceholder, openDocumentSkipped[in.name], isChangeDate:
+	case len(d.open) > 0:
+		d.run(sourceLayout.Replace(s), d.change())
+	case !openDocumentSettings[in.name]:
+		d.label(s)
 	}
 }
 
@@ -113,6 +163,8 @@ func (d *openDocument) end(e element) {
 			d.labelStoredNumber(number, string(d.text.bytes[d.cellStart:]))
 		}
 		d.cellValue = ""
+	case e.name == "span":
+		d.spans = d.spans[:len(d.spans)-1]
 	case e.name == "table-row":
 		d.text.separate('\n')
 	case e.name == "master-page":

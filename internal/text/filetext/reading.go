@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -43,10 +44,10 @@ type reading struct {
 	nesting   int
 
 	text     text
-	labels   []string // they follow the text
+	labels   []string // words from outside the running text, which follow it in the result
 	labelled map[string]bool
-	labelLen int
-	pictures bool
+	labelLen int     // bytes of all labels
+	pictures bool    // whether the file has any
 	missed   Outcome // why the first unread part was not read
 }
 
@@ -69,6 +70,26 @@ func (r *reading) label(words string) {
 	r.labelled[words] = true
 	r.labels = append(r.labels, words)
 	r.labelLen += len(words)
+}
+
+var twoLetters = regexp.MustCompile(`\pL\pL`)
+
+// labelIfWords adds a label from a format, most of which have only bullets and punctuation.
+func (r *reading) labelIfWords(format string) {
+	if twoLetters.MatchString(format) {
+		r.label(format)
+	}
+}
+
+// labelQuoted adds the texts in quotation marks in a formula or a field.
+func (r *reading) labelQuoted(formula string) {
+	quoted := false
+	for piece := range strings.SplitSeq(formula, `"`) {
+		if quoted {
+			r.label(piece)
+		}
+		quoted = !quoted
+	}
 }
 
 // result ends the reading. Pictures beside a text do not count as unread, or no letter with a logo would be read.

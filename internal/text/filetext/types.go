@@ -131,8 +131,11 @@ func (r *reading) plain(source, extension string) {
 
 func (r *reading) rtfFile(content *io.SectionReader) {
 	source, _ := r.load(content, content.Size(), maxMarkup)
-	r.text.line(rtf.Words(string(r.clip(source, shallowLength(source)))))
-	r.pictures = bytes.Contains(source, []byte(`\pict`))
+	shallow := string(r.clip(source, shallowLength(source)))
+	r.text.line(rtf.Words(shallow))
+	if strings.Contains(shallow, `\pict`) && rtf.Shown(shallow) == "" { // Words also has the names of fonts and styles
+		r.miss(Scan)
+	}
 	if bytes.Contains(source, []byte(`\objdata`)) {
 		r.miss(OtherType)
 	}

@@ -60,7 +60,10 @@ func (o *officePart) startInWorkbook(e element) bool {
 		}
 		if id := e.attribute("numFmtId"); len(book.formats) < maxStyles && len(id)+len(code) <= maxFormatCode {
 			book.formats[id] = code
+		} else {
+			o.miss(Failed)
 		}
+		return false // like the formats of other elements, it may have words
 	case e.name == "xf" && e.parent == "cellXfs":
 		if id := e.attribute("numFmtId"); len(book.styles) < maxStyles {
 			book.styles = append(book.styles, strings.Clone(id[:min(len(id), 10)]))
@@ -116,7 +119,7 @@ func (o *officePart) endInWorkbook(e element) bool {
 // cellText returns the value of a cell as a spreadsheet shows it.
 func (o *officePart) cellText() string {
 	c, value, book := o.cell, string(o.cell.value), o.book
-	o.labelLinks(c.formula)
+	o.labelQuoted(c.formula)
 	switch {
 	case value == "": // a program wrote the formula without computing it
 		return c.formula
@@ -139,7 +142,9 @@ func (o *officePart) cellText() string {
 	if !isNumber || c.kind != "" && c.kind != "n" {
 		return unescapeOffice(value)
 	}
-	shown := formatNumber(number, book.formatCode(c.style), book.from1904)
+	code := book.formatCode(c.style)
+	o.allowance.bytes -= tokenCost * int64(len(code)) // a long format takes time, even if it shows nothing
+	shown := formatNumber(number, code, book.from1904)
 	o.labelStoredNumber(number, shown)
 	return shown
 }

@@ -73,6 +73,8 @@ func (r *reading) walk(source io.Reader, v visitor) {
 			}
 		case xml.CharData:
 			v.characters(open[len(open)-1], string(token))
+		case xml.Comment:
+			r.label(string(token))
 		case xml.EndElement:
 			if len(open) > 1 {
 				closeLast()
