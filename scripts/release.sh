@@ -51,7 +51,7 @@ web_component() {
 # list_components PROGRAM NAME writes the SBOM of a program, in the format CycloneDX. The tool knows only Go's modules.
 list_components() {
   "$GO" run "$cyclonedx" bin -json -noserial -notimestamp -std -version "v$VERSION" -output "$work/go.cdx.json" "$1"
-  sed "/^  \"components\": \[$/r $work/web-components" "$work/go.cdx.json" >"$out/$2.cdx.json"
+  sed "/^  \"components\": \[$/r $work/other-components" "$work/go.cdx.json" >"$out/$2.cdx.json"
   grep -q pkg:npm/ "$out/$2.cdx.json" || refuse "the libraries of the web client cannot be added to the SBOM"
 }
 
@@ -74,7 +74,10 @@ release_macos() {
 {
   web_component highlight.js BSD-3-Clause markup/hljs-common.min.js "Highlight.js v"
   web_component gemoji MIT writing/emoji.txt "npm package gemoji "
-} >"$work/web-components"
+  # go-pdfium embeds PDFium, and does not name its version.
+  printf '    {"type": "library", "name": "PDFium", "purl": "pkg:generic/pdfium",\n'
+  printf '     "licenses": [{"license": {"id": "BSD-3-Clause"}}]},\n'
+} >"$work/other-components"
 scripts/verifier.sh all "$VERSION" "$out" >/dev/null
 for architecture in amd64 arm64; do
   build linux $architecture

@@ -23,6 +23,8 @@ case " $* " in *" ./cmd/parley "*)
 	cat "$client/markup/hljs-LICENSE.txt"
 	printf '\n==== gemoji, in the web client\n\n'
 	sed -n '/^(The MIT License)$/,/^$/p' "$client/writing/emoji.txt"
+	printf '\n==== PDFium, in go-pdfium\n\n'
+	cat internal/text/filetext/pdf/pdfium-LICENSES.txt
 	;;
 esac
 printf '==== Go\n\n'

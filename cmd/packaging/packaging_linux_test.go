@@ -120,7 +120,8 @@ func TestPackages(t *testing.T) {
 		}
 	}
 	licences := must(t, root, "cat", "usr/share/doc/parley/LICENSES")
-	for _, holder := range []string{"The Go Authors", "Ivan Sagalaev", "Titus Wormer"} { // Go, highlight.js and gemoji
+	// Go, highlight.js, gemoji and PDFium
+	for _, holder := range []string{"The Go Authors", "Ivan Sagalaev", "Titus Wormer", "The PDFium Authors"} {
 		if !strings.Contains(licences, holder) {
 			t.Errorf("LICENSES lacks the copyright of %s", holder)
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"syscall"
 
 	"parley/internal/text/filetext"
 	"parley/internal/text/filetext/pdf"
@@ -29,7 +30,7 @@ func actAsChild(name string, read readFunc) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	os.Exit(0)
+	syscall.Exit(0) // under the race detector, os.Exit would sleep for a second
 }
 
 func serveTask(argument string, read readFunc) error {
@@ -37,7 +38,7 @@ func serveTask(argument string, read readFunc) error {
 	if err := json.Unmarshal([]byte(argument), &job); err != nil {
 		return err
 	}
-	yieldToNode(job.Urgent)
+	yieldToNode(job.Niceness)
 	content, err := os.Stdin.Stat()
 	if err != nil {
 		return err

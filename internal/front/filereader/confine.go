@@ -13,20 +13,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The nice values of children. On a processor that chat fills, they get about 10 % and 1.5 % of the time.
-const (
-	urgentNiceness     = 10
-	backgroundNiceness = 19
-)
-
-// yieldToNode makes this process the last to get a processor, and the first to be killed for lack of memory.
-func yieldToNode(urgent bool) {
+// yieldToNode lowers the priority of this process, and makes it the first to be killed for lack of memory.
+func yieldToNode(niceness int) {
 	// A signal to stop is meant for the node, which then ends its child. It must not make the file count as failed.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM)
-	niceness := backgroundNiceness
-	if urgent {
-		niceness = urgentNiceness
-	}
 	// The child is alone in its process group, which reaches all its threads. The call fails if the node is even nicer.
 	_ = unix.Setpriority(unix.PRIO_PGRP, os.Getpid(), niceness)
 	preferForOOMKiller()

@@ -15,8 +15,6 @@ import (
 	"parley/internal/text/filetext"
 )
 
-var errStalled = errors.New("the process has stalled")
-
 // runChild starts a child, and waits until it has ended.
 func (r *Reader) runChild(ctx context.Context, content *os.File, job task) (filetext.Result, error) {
 	argument, err := json.Marshal(job)
@@ -92,24 +90,6 @@ func runWatched(child *exec.Cmd, maxIdle time.Duration) error {
 		return errStalled
 	}
 	return err
-}
-
-// awaitStall returns true once the process has been idle for maxIdle, and false when ended is closed.
-func awaitStall(pid int, maxIdle time.Duration, ended <-chan struct{}) bool {
-	const idleSamples = 100
-	ticker := time.NewTicker(maxIdle / idleSamples)
-	defer ticker.Stop()
-	for idle := 0; idle < idleSamples; {
-		select {
-		case <-ended:
-			return false
-		case <-ticker.C:
-			if !isBusy(pid) {
-				idle++
-			}
-		}
-	}
-	return true
 }
 
 // A boundedBuffer refuses what goes beyond its limit. The pipe from the child is then closed, which ends the child.

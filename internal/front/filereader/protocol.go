@@ -11,7 +11,7 @@ import (
 // writes readyLine, then a line with the outcome, and then the text.
 type task struct {
 	Extension string
-	Urgent    bool
+	Niceness  int
 	WithPDF   bool
 	CacheDir  string
 	Limits    limits

@@ -34,12 +34,24 @@ type limits struct {
 
 var defaultLimits = limits{ProcessorSeconds: 20, MemoryBytes: 768 << 20, Idle: 20 * time.Second}
 
+// The nice values of children. On a processor that chat fills, they get about 10 % and 1.5 % of the time.
+const (
+	urgentNiceness     = 10
+	backgroundNiceness = 19
+)
+
+// maxExtension keeps the argument of a child short. No type of file has a longer extension.
+const maxExtension = 32
+
 // A Reader reads one file at a time. It has no process and no goroutine between two files, and needs no closing.
 type Reader struct {
-	config    Config
-	limits    limits
-	childName string // tests have children that misbehave
-	queue     queue
+	config Config
+	limits limits
+	queue  queue
+
+	// Tests have children that misbehave, and that do not yield to other tests.
+	childName      string
+	urgentNiceness int
 }
 
 // New returns a Reader.
@@ -47,7 +59,7 @@ func New(config Config) *Reader {
 	if config.Logger == nil {
 		config.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Reader{config: config, limits: defaultLimits, childName: childName}
+	return &Reader{config: config, limits: defaultLimits, childName: childName, urgentNiceness: urgentNiceness}
 }
 
 // Read returns the text of content, a regular file, whose offset it neither uses nor changes. A call is urgent if
@@ -61,7 +73,13 @@ func (r *Reader) Read(ctx context.Context, content *os.File, extension string, u
 	}
 	defer r.queue.release()
 
-	job := task{Extension: extension, Urgent: urgent, Limits: r.limits}
+	if len(extension) > maxExtension {
+		extension = ""
+	}
+	job := task{Extension: extension, Niceness: backgroundNiceness, Limits: r.limits}
+	if urgent {
+		job.Niceness = r.urgentNiceness
+	}
 	if !beginsLikePDF(content) {
 		result, err := r.runChild(ctx, content, job)
 		if err != nil || result.Outcome != needsPDF {

@@ -1,10 +1,8 @@
 package filereader
 
 import (
-	"bytes"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"syscall"
@@ -14,16 +12,6 @@ import (
 
 func childAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-}
-
-// isBusy says whether a thread of the process runs, or waits for a processor or a disk.
-func isBusy(pid int) bool {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid)) // the pattern is valid
-	return slices.ContainsFunc(threads, func(path string) bool {
-		status, _ := os.ReadFile(path) // the thread may have ended
-		state := status[bytes.LastIndexByte(status, ')')+1:]
-		return bytes.HasPrefix(state, []byte(" R")) || bytes.HasPrefix(state, []byte(" D"))
-	})
 }
 
 func preferForOOMKiller() {

@@ -46,6 +46,11 @@ func (d *document) pageText(page requests.Page) (string, error) {
 		}
 		text = got.Text
 	}
+	if alefBeforeLam.MatchString(text) {
+		if text, err = d.arabicText(loaded.TextPage, characters.Count); err != nil {
+			return "", err
+		}
+	}
 	_, err = d.library.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: loaded.TextPage})
 	return text, err
 }
