@@ -26,6 +26,16 @@ post_and_find_in_archive() {
   eventually grep -r --include='*.jsonl' "sip:bob@example.com.*$2" "$share/archive"
 }
 
+# upload_and_read_pdf MACHINE shows that the unit lets a node start the child process that reads files.
+upload_and_read_pdf() {
+  install -m 644 internal/front/filereader/testdata/letter.pdf "$share/"
+  on "$1" "parley category set General --file-upload
+    token=\$($curl --user 'bob:correct horse' -X POST https://chat.example.com/bots/v1/token)
+    $curl --header \"Authorization: Bearer \$(cut -d'\"' -f4 <<<\"\$token\")\" --data-binary @/mnt/share/letter.pdf \
+      https://chat.example.com/bots/v1/rooms/Lobby/files?name=letter.pdf" >/dev/null
+  eventually prints '"read": ?1,' on "$1" 'parley pool file-reading status --json'
+}
+
 say "the ACME test server"
 connect ca 192.0.2.9
 new_machine ca
@@ -48,6 +58,7 @@ on first "$init --domain example.com --admin alice --backup-dir /mnt/share/backu
   parley room new Lobby --category General --privacy open
   parley feed set archive --every 0s" >/dev/null
 post_and_find_in_archive first after-the-installation
+upload_and_read_pdf first
 eventually on first 'parley doctor'
 
 say "what the unit keeps from the service"
