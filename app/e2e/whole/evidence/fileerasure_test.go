@@ -132,18 +132,20 @@ func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
 	check := func(when string) {
 		r.pool.AwaitErasure()
 		for _, query := range []string{"format=jsonl", "format=csv", "format=jsonl&user=alice", "format=rsmf"} {
-			zipped := r.officer.Must("GET /case/zip?version=7&files=false&%s", query).Text
+			zipped := r.officer.Must("GET /case/zip?version=7&option=files%%3Dfalse&%s", query).Text
 			files := pooltest.ZipContents(t, zipped, "")
 			got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
-			missesText := slices.ContainsFunc(got.Gaps, func(gap verdict.Gap) bool { return gap.Kind == verdict.Erased })
-			if strings.Contains(files, word) || missesText || got.Result == verdict.NotProven {
-				t.Errorf("%s, %s has the text: %t, and the verdict %+v", when, query, strings.Contains(files, word), got)
+			isErasure := func(gap verdict.Gap) bool { return gap.Kind == verdict.Erased }
+			hasText := strings.Contains(files, word)
+			if hasText || slices.ContainsFunc(got.Gaps, isErasure) || got.Result == verdict.NotProven {
+				t.Errorf("%s, %s has the text: %t, and the verdict %+v", when, query, hasText, got)
 			}
 			if strings.Contains(query, "user=") && strings.Contains(files, `"file_read"`) {
 				t.Errorf("%s, the export of a person selects the reading", when)
 			}
 		}
-		for _, path := range []string{"/log/events", "/data/export", "/log/state?room=Desk&at=" + fmt.Sprint(r.pool.Head())} {
+		state := fmt.Sprint("/log/state?room=Desk&at=", r.pool.Head())
+		for _, path := range []string{"/log/events", "/data/export", state} {
 			if strings.Contains(r.officer.Must("GET %s", path).Text, word) {
 				t.Errorf("%s, %s has the text", when, path)
 			}
