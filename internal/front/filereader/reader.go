@@ -63,16 +63,17 @@ func New(config Config) *Reader {
 }
 
 // Read returns the text of content, a regular file, whose offset it neither uses nor changes. A call is urgent if
-// somebody waits for it: it goes before the other calls, and its child yields less to other processes.
+// somebody waits for it: it interrupts other calls, and its child yields less to other processes.
 //
 // A file that crashes the child or reaches a limit has the outcome filetext.Failed. An error says nothing about the
 // file: the child could not start, or ctx has ended. Try again later.
 func (r *Reader) Read(ctx context.Context, content *os.File, extension string, urgent bool) (filetext.Result, error) {
-	if err := r.queue.acquire(ctx, urgent); err != nil {
-		return filetext.Result{}, err
-	}
-	defer r.queue.release()
+	return r.queue.run(ctx, urgent, func(ctx context.Context) (filetext.Result, error) {
+		return r.read(ctx, content, extension, urgent)
+	})
+}
 
+func (r *Reader) read(ctx context.Context, content *os.File, extension string, urgent bool) (filetext.Result, error) {
 	if len(extension) > maxExtension {
 		extension = ""
 	}
