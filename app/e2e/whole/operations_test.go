@@ -93,6 +93,7 @@ func init() {
 		{"hold-mark", 3, administered, quick, withMessage(markInHold)},
 		{"content-policy", 2, administered, quick, setContentPolicy},
 		{"file-reading", 2, administered, quick, shareWhileReadingIsOff},
+		{"file-policy", 2, administered, slow, uploadUnderPolicy},
 		{"supervision", 2, administered, quick, setSupervision},
 		{"review", 3, administered, quick, review},
 		{"export-by-terms", 2, administered, quick, withMessage(exportByTerms)},

@@ -32,6 +32,7 @@ var oracles = []oracle{
 	{"catching up", afterEachStep, compareUnreadWithScreens},
 	{"recovery", duringOperations, nil},
 	{"preview", duringOperations, nil},
+	{filePolicyOracle, duringOperations, nil},
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},
 

@@ -63,6 +63,12 @@ var plantedBugs = append([]plantedBug{
 		Name: "the job for earlier files skips them", File: "app/internal/node/filereading/filereading.go",
 		Is: "isNew != w.urgent {", Becomes: "isNew != w.urgent || BUG && !isNew {",
 	}},
+	{filePolicyOracle, blockedFileIsKept, "file-policy#1", planted.Bug{
+		Name: "an upload is stored before it is screened", File: "webfront/browser/screening.go",
+		Is: "screened.Screening.Name = name",
+		Becomes: `screened.Screening.Name = name
+			if BUG { _, _ = fs.Finish(c.r.Context(), k, name) }`,
+	}},
 	{"catching up", unreadIsMissing, "post#7 sip-sign-in#2 pause#1 sip-sign-in#6", planted.Bug{
 		Name: "all devices of a user have one position", File: "sipfront/internal/catchup/backlog.go",
 		Is: "b.First = max(b.View.Next, 1)",
