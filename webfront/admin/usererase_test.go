@@ -187,6 +187,35 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 	free.shows("after the order")
 }
 
+func TestRoomWithHiddenMessagesIsRemovedUnlessAHoldKeepsOne(t *testing.T) {
+	p := newPlace(t, true)
+	erased, hidden, quiet := p.place("Erased", true), p.place("Hidden", true), p.place("Quiet", false)
+	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chat.SetHold{Hold: "matter", Info: event.HoldInfo{Authors: []event.Principal{userOrigin("bob").By}}})
+	erased.say("alice", "hello")
+	p.say("alice", "hello")
+	p.eraseUser("alice", "")
+	hidden.hides(1, fmt.Sprintf(`,"id":%d`, hidden.say("bob", "kept")))
+	quiet.say("bob", "kept")
+
+	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Erased", "")
+	for _, room := range []string{"Hidden", "Quiet"} {
+		refusal := want[map[string]any](p.fixture, 409, "DELETE", "/rooms/"+room, "")
+		p.expectInAnswer(refusal, `message 1 is kept by legal hold "matter"`)
+	}
+
+	// The leader trusts only a caller that has read the hidden messages, and has missed none.
+	id := p.say("alice", "after the order")
+	hold, _ := p.pool.State().Holds().Hold("matter")
+	look := chat.Look{Holds: []chat.Seen{{Hold: hold.Name, Revision: hold.Revision}}, To: id, Periods: p.head()}
+	p.hides(1, fmt.Sprintf(`,"id":%d`, id))
+	for readUnlogged, refusal := range map[bool]string{false: "may keep messages", true: "try again"} {
+		_, err := p.pool.Submit(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:boss"}.AsPool(),
+			Command: &chat.RemoveRoom{ID: p.id, Look: look, ReadUnlogged: readUnlogged}})
+		p.expectInAnswer(err, refusal)
+	}
+}
+
 func TestUserEraseRevealsNoReview(t *testing.T) {
 	answersWith := func(review bool) (answers []string) {
 		p := newPlace(t, true)

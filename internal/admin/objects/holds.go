@@ -185,12 +185,13 @@ func (e *Env) Look(ctx context.Context, s *chat.State, c chat.Command, now event
 	var what string
 	var id event.RoomID
 	var look *chat.Look
+	var removal *chat.RemoveRoom
 	until := max(now, s.LogTime()) // as the rules do
 	switch c := c.(type) {
 	case *chat.ClearRoom:
 		what, id, look, until = "clear room", c.Room, &c.Look, min(c.Until, until)
 	case *chat.RemoveRoom:
-		what, id, look = "remove room", c.ID, &c.Look
+		what, id, look, removal = "remove room", c.ID, &c.Look, c
 	default:
 		return nil
 	}
@@ -211,13 +212,18 @@ func (e *Env) Look(ctx context.Context, s *chat.State, c chat.Command, now event
 			look.Until = max(look.Until, periods.Until(m.Offset, m.At))
 		}
 	}
-	if e.Traces != nil && len(periods) > 0 {
+	var unloggedKeeps []event.Keep // a room is cleared around those that a hold keeps
+	if removal != nil && e.Traces != nil && len(keeps) > 0 && s.Holds().Trail(id).First.MessageID != 0 {
+		unloggedKeeps, removal.ReadUnlogged = keeps, true
+	}
+	if e.Traces != nil && len(periods)+len(unloggedKeeps) > 0 {
 		for m, err := range pages(room, func(first, last uint64) ([]history.Message, error) { return e.Traces.Unlogged(ctx, s, id, first, last) }) {
 			if err != nil {
 				return err
 			}
-			if m.At <= until {
-				early.Look(periods, event.MessageRef{MessageID: m.ID, Offset: m.Offset}, m.At, now)
+			if ref := (event.MessageRef{MessageID: m.ID, Offset: m.Offset}); m.At <= until {
+				held.Look(unloggedKeeps, 0, ref, m.By, m.At)
+				early.Look(periods, ref, m.At, now)
 			}
 		}
 	}

@@ -224,6 +224,7 @@ func (m *RemoveRoom) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	c.Sub(2, m.Look.code)
 	c.Bool(3, &m.OnlyUnused)
+	c.Bool(4, &m.ReadUnlogged)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -319,7 +319,8 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 			held.Name(name)
 		}
 	}
-	if t := d.State.HoldTable.Trail(c.ID); t.First.MessageID != 0 { // messages that are not in the history, so the caller could not read them
+	hasUnlogged := d.State.HoldTable.Trail(c.ID).First.MessageID != 0
+	if hasUnlogged && !c.ReadUnlogged {
 		for _, name := range holds.Names(keeps) {
 			held.Name(name)
 		}
@@ -329,6 +330,10 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 	}
 	if c.Look.To != last {
 		return refusal.InRoom(c.ID, refusal.CodeConflict, "cannot remove room %s: a message arrived while the messages were checked for legal holds; try again", c.ID)
+	}
+	if hasUnlogged && d.State.Tally(c.ID).Revised > c.Look.Periods { // the caller may have missed a newly hidden one
+		return refusal.InRoom(c.ID, refusal.CodeConflict, "cannot remove room %s: messages were hidden or removed "+
+			"while they were checked for legal holds; try again", c.ID)
 	}
 	return nil
 }

@@ -39,6 +39,8 @@ type RemoveRoom struct {
 	Look Look         `wire:"2"`
 	// OnlyUnused refuses the removal of a room that has ever had a message.
 	OnlyUnused bool `wire:"3"`
+	// ReadUnlogged says that Look also covers the messages that are hidden, or were posted while the history was off.
+	ReadUnlogged bool `wire:"4"`
 }
 
 // RoomAddress returns the SIP address of a room for ordinary SIP clients.
