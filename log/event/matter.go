@@ -52,7 +52,7 @@ func (*HoldMarksSet) traits() KindTraits {
 	}
 }
 
-// HoldExported says that a node has begun to send an eDiscovery export of a legal hold to Meta.By.
+// HoldExported says that a node has sent an eDiscovery export of a legal hold to Meta.By.
 //
 //wiregen:kind 79
 type HoldExported struct {

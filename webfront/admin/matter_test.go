@@ -2,6 +2,7 @@ package admin_test
 
 import (
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
@@ -187,4 +188,19 @@ func TestTermsAndReasonsAreErasedOnlyAfterTheRelease(t *testing.T) {
 	want[admin.Removed](f, 200, "DELETE", "/holds/H", "")
 	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(terms.Offset))
 	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(marks.Offset))
+}
+
+func TestHoldListsNoExportThatBrokeOff(t *testing.T) {
+	t.Parallel()
+	f, _ := newMatter(t)
+	exportAndCount := func() int {
+		f.do("GET", "/case?format=csv&hold=H", "")
+		return len(want[objects.Matter](f, 200, "GET", "/holds/H/matter", "").Exports)
+	}
+	f.prover.broken = errors.New("the disk has failed")
+	afterFailure := exportAndCount()
+	f.prover.broken = nil
+	if afterSuccess := exportAndCount(); afterFailure != 0 || afterSuccess != 1 {
+		t.Errorf("the hold lists %d exports after a failure, and then %d", afterFailure, afterSuccess)
+	}
 }

@@ -209,6 +209,13 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `for m, err := range a.core.ByTime(ctx, l.state, room, *sel) {
 			if BUG && m.Newest != 0 { continue }`,
 	}},
+	{"compliance search", "the compliance search misses what a policy has flagged", "content-policy#1 post#3",
+		planted.Bug{
+			Name: "the compliance search finds only the typed spelling", File: "webfront/admin/messagelines.go",
+			Is: "l.own, l.people = l.anybody, people.Tenures",
+			Becomes: `if BUG { l.anybody.Query.Match, l.anybody.Query.CaseSensitive = event.MatchExact, true }
+				l.own, l.people = l.anybody, people.Tenures`,
+		}},
 	{"erasure", "an erased text is in the compliance search", "post#1 correct#2 remove-message#3", planted.Bug{
 		Name: "a removal leaves the earlier versions", File: "webfront/admin/removal.go",
 		Is: "if !x.firsts[firstVersion(&m)] ||", Becomes: "if BUG && m.Newest != 0 || !x.firsts[firstVersion(&m)] ||",

@@ -36,6 +36,29 @@ func (l *cullingLog) Scope(visit func(*event.Envelope) error) error {
 	})
 }
 
+// replacements returns the texts that administrators have put in the place of messages, by the messages' offsets.
+func (l *cullingLog) replacements() (map[event.Offset]string, error) {
+	redact, err := l.messages.Redaction(l.ctx, l.prover.Log, l.messages.head)
+	if err != nil {
+		return nil, err
+	}
+	texts := map[event.Offset]string{}
+	removals := auditindex.All{auditindex.Kinds(event.KindMessagesRemoved), auditindex.Rooms(l.messages.Rooms...)}
+	err = l.prover.Index.Find(1, l.messages.head, removals).Skim(l.ctx, l.prover.Log, func(e *event.Envelope) error {
+		if removal, ok := redact(e).Event.(*event.MessagesRemoved); ok {
+			for _, message := range removal.Messages {
+				if removal.Replaced {
+					texts[message.Offset] = removal.Text
+				} else {
+					delete(texts, message.Offset)
+				}
+			}
+		}
+		return nil
+	})
+	return texts, err
+}
+
 func (l *cullingLog) offsetsIn(room event.RoomID) ([]event.Offset, error) {
 	if room != l.room {
 		offsets, err := l.prover.Index.InRoom(l.ctx, l.prover.Log, room, l.messages.head, messageKinds...)

@@ -70,10 +70,15 @@ func (p *Prover) plan(
 		return choose.Result{}, err
 	}
 	state := p.Views.State()
+	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
 	if q.Filter != "" {
 		request.IsHit = q.Terms.Finds
+		request.Replacements, err = log.replacements()
+		if err != nil {
+			return choose.Result{}, err
+		}
 	}
-	chosen, err := choose.Plan(&cullingLog{ctx: ctx, prover: p, messages: messages, last: last}, request)
+	chosen, err := choose.Plan(log, request)
 	if err != nil {
 		return chosen, err
 	}

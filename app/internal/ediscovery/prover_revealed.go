@@ -9,7 +9,8 @@ import (
 	"parley/log/event"
 )
 
-// revealedKinds returns the kinds of the selected events that only the format of 0.7 would leave out or seal.
+// revealedKinds returns the kinds of the selected events that only the format of 0.7 would leave out or seal. It
+// refuses, before anything is written, an export that must not have one of them.
 func (m *caseMessages) revealedKinds(ctx context.Context) (kinds []string, err error) {
 	omission := disclosure.OmissionOf(m.Case)
 	if len(omission.Concerns()) == 0 {
@@ -25,7 +26,7 @@ func (m *caseMessages) revealedKinds(ctx context.Context) (kinds []string, err e
 		if shown := *e; omission.Omits(e) || omission.Seal(&shown) {
 			kinds = append(kinds, e.Kind().String())
 		}
-		return nil
+		return disclosure.CheckEarlierFormat(omission, e)
 	})
 	slices.Sort(kinds)
 	return kinds, err

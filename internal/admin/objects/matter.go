@@ -22,7 +22,7 @@ type MarkInMatter struct {
 	At        string          `json:"at"`
 }
 
-// MatterExport is an eDiscovery export of a legal hold that a node has begun to send.
+// MatterExport is an eDiscovery export of a legal hold that a node has sent.
 type MatterExport struct {
 	At      string          `json:"at"`
 	By      event.Principal `json:"by"`

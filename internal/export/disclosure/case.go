@@ -275,6 +275,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 			return nil, err
 		}
 	}
+	omission := OmissionOf(w.Case.Case)
 	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
 		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
@@ -286,6 +287,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
+		if err := CheckEarlierFormat(omission, &e); err != nil { // the format of 0.7 has not selected such an event
+			return err
+		}
 		if v, ok := e.Event.(*event.MessagesRemoved); ok && w.Plan != nil && v.Query.Text != "" { // no node writes that
 			return fmt.Errorf("the removal in event %d has search words, which could quote a message", e.Offset)
 		}

@@ -3,6 +3,8 @@ package disclosure
 import (
 	"parley/compliance"
 	"parley/internal/export/omission"
+	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // OmissionOf returns what a case leaves out if its reader knows the format of 0.7.
@@ -14,4 +16,14 @@ func OmissionOf(c *compliance.Case) *omission.Omission {
 		WithholdsMessages: c.Plan != nil,
 		FollowsPeople:     len(c.People) > 0 && len(c.Rooms) == 0,
 	})
+}
+
+// CheckEarlierFormat refuses a case in a format before 0.7, if it selects an event that it must leave out.
+func CheckEarlierFormat(o *omission.Omission, selected *event.Envelope) error {
+	if !o.Insists(selected) {
+		return nil
+	}
+	return chat.Refuse(chat.CodeConflict, "cannot export in an earlier format: it cannot leave out event %d (%s), "+
+		"which can reveal a legal hold or a withheld room. Export with parley 0.7 and without --for-verifier or "+
+		"--earlier-form, or give version=7 in the API", selected.Offset, selected.Kind())
 }

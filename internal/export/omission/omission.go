@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"golang.org/x/mod/semver"
+
 	"parley/log/event"
 )
 
@@ -68,6 +70,12 @@ func (o *Omission) Omits(e *event.Envelope) bool {
 	}
 	o.hasOmitted = true
 	return true
+}
+
+// Insists reports whether an event is one to leave out that no released format has ever had. An export that selects it
+// must have the format of 0.7.
+func (o *Omission) Insists(e *event.Envelope) bool {
+	return slices.Contains(o.kinds, e.Kind()) && semver.Compare(e.Kind().Traits().Since, event.Format07) >= 0
 }
 
 // Seal removes from a selected purge which legal holds kept whose messages, and reports whether it has done so. Without

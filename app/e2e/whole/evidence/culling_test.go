@@ -115,6 +115,11 @@ func TestCulledExport(t *testing.T) {
 	post("Legal", "> @Judy Quill is away", "")
 	count = pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?withhold_message=Legal/3=private"))
 	checkContains(t, "the notes on a quotation of the text as read", count.Notes, "Legal/4")
+	admin.Must(`POST /rooms/%s/messages/remove?reason=asked {"id":6,"replace_message":"zqkite"}`, rooms["Deal"])
+	replaced := admin.Must("GET /case/zip?filter=zqkite&around=0").Text
+	checkContains(t, "an export by a replacement text", pooltest.ZipContents(t, replaced, ""), "zqkite")
+	admin.Must(`POST /rooms/%s/messages/remove?reason=asked {"id":6,"remove":true}`, rooms["Deal"])
+	checkContains(t, "a removed replacement text", admin.Do("GET /case/count?filter=zqkite").Text, "find no message")
 	before := pool.Head()
 	admin.Do("GET /case/count?filter=airship")
 	checkContains(t, "the record of a refused count", fmt.Sprint(pool.Events(before, "kind=admin_read")), "airship")

@@ -42,6 +42,10 @@ func (r *textRoom) checkExports() {
 		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
 			return k.Exported == textkinds.Always
 		})
+		earlier := r.officer.Send("GET /case/zip?version=6&" + query + withoutMatches)
+		if earlier.Status != http.StatusConflict { // it selects the terms of a hold
+			r.t.Errorf("%s for parley-verify 0.6 has the status %d", query+withoutMatches, earlier.Status)
+		}
 	}
 }
 
@@ -116,6 +120,32 @@ func TestExportWarnsOfAPolicyTrial(t *testing.T) {
 		`{"action":"flag","terms":["oak"]}`)
 	if after := warns(); before || !after {
 		t.Errorf("it warns before the trial: %t, and after it: %t", before, after)
+	}
+}
+
+// The terms and marks of holds are newer than these formats, so no program expects them there.
+func TestEarlierFormatsNeverRevealTheMatterOfAHold(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	queries := []string{withoutMatches, withoutMatches + "&version=6&selected_only=true", "&withhold_room=Desk",
+		"&withhold_room=Desk&user=admin:boss&version=6"}
+	for _, query := range queries {
+		r.officer.Must("GET /case/zip?format=jsonl%s", query)
+	}
+	planters[textkinds.HoldTerms](r, "zebra")
+	for _, query := range queries {
+		for _, path := range []string{"/case", "/case/zip"} {
+			got := r.officer.Send("GET " + path + "?format=jsonl" + query)
+			if got.Status != http.StatusConflict || !strings.Contains(got.Text, "give version=7") {
+				t.Errorf("%s with %s: %d %.200q", path, query, got.Status, got.Text)
+			}
+		}
+	}
+	for _, query := range []string{"user=bob&version=6", "room=Desk", "version=7"} {
+		zipped := r.officer.Must("GET /case/zip?format=jsonl&%s%s", query, withoutMatches).Text
+		if strings.Contains(pooltest.ZipContents(t, zipped, ""), "zebra") {
+			t.Errorf("%s reveals the terms", query)
+		}
 	}
 }
 

@@ -17,8 +17,8 @@ func setAside(dir string, last orders.Report) (orders.Report, error) {
 	return last, nil
 }
 
-// nextAfterSetAside ends the order only when the pool no longer describes the old data, so that `pool status` does not
-// advise the command again.
+// nextAfterSetAside ends the order only when the other nodes have had time to notice that the old data is gone, so that
+// `pool status` does not advise the command again.
 func (f *Follower) nextAfterSetAside(last orders.Report, s situation) (orders.Report, error) {
 	if !s.settled {
 		return last, nil

@@ -47,6 +47,9 @@ type Request struct {
 	Withhold []Withholding // if several name one message, the last reason counts
 	AsRead   AsRead        // needed with Withhold
 	Last     event.Offset  // the last event that the export can have
+
+	// Replacements has the texts that administrators have put in the place of messages, by the messages' offsets.
+	Replacements map[event.Offset]string
 }
 
 // Result is a plan, and what the exporter should know about it.
@@ -172,7 +175,7 @@ func (c *chooser) add(e *event.Envelope) error {
 	r := c.room(e.Room)
 	r.link(e)
 	r.scope = append(r.scope, version{offset: e.Offset, id: m.ID, posted: m.At})
-	if c.Terms != "" && !e.Erased && !m.Replaces.Withdrawn && c.IsHit(e) {
+	if c.Terms != "" && c.hasTerms(e, &m) {
 		r.hits = append(r.hits, m.ID)
 		c.Hits++
 	}
@@ -189,6 +192,16 @@ func (c *chooser) add(e *event.Envelope) error {
 		c.Quoting = append(c.Quoting, Ref{e.Room, m.ID})
 	}
 	return c.withheld.add(e, r.quoted[first]) // a later message can quote the quotation's own words
+}
+
+// hasTerms reports whether a message, or the text that has replaced it, is a hit.
+func (c *chooser) hasTerms(e *event.Envelope, m *event.ChatMessage) bool {
+	if text := c.Replacements[e.Offset]; text != "" {
+		replaced := *e
+		replaced.Event = &event.Posted{MessageID: m.ID, Text: text}
+		return c.IsHit(&replaced)
+	}
+	return !e.Erased && !m.Replaces.Withdrawn && c.IsHit(e)
 }
 
 func (c *chooser) findOutside() {

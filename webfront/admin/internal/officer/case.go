@@ -204,6 +204,9 @@ func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover,
 	z := a.newProofZip(w, r, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	export := &caseExport{api: a, request: r, query: &q}
 	_, err := p.Case(r.Context(), q, func() error { return export.begin(w) }, export.showing(z.Piece))
+	if err == nil {
+		err = export.listInHold()
+	}
 	return a.endZip(r, z, err)
 }
 
@@ -270,9 +273,6 @@ func (x *caseExport) showing(write func(name string, piece []byte) error) func(s
 				return err
 			}
 		}
-		if err := x.listInHold(); err != nil {
-			return err
-		}
 		return core.InspectionOf(x.request).ShowUpTo(x.request.Context(), x.api.Pool.Node().Committed)
 	})
 	return func(name string, piece []byte) error {
@@ -297,6 +297,9 @@ func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 	}))
 	if s == nil {
 		return err
+	}
+	if err == nil {
+		err = export.listInHold()
 	}
 	if err == nil {
 		err = s.Add(adminapi.FeedFile{Ended: true, Later: lacks.Later, Newer: lacks.Newer, Unshown: lacks.Unshown, Vouched: lacks.Vouched})

@@ -70,7 +70,7 @@ func (m holdMarks) addTo(q *adminapi.CaseQuery) {
 	q.WithholdMessages = append(q.WithholdMessages, m.withhold...)
 }
 
-// listInHold adds a recorded export to the list of its legal hold, if it has one.
+// listInHold adds an export to the list of its legal hold, if it has one. Call it when all is sent but the end.
 func (x *caseExport) listInHold() error {
 	name := x.request.URL.Query().Get(caseOfHold.Name)
 	if name == "" {
