@@ -19,13 +19,18 @@ var indexers = sync.Pool{New: func() any { return new(compliancequery.Indexer) }
 
 // addForCompliance adds the keys of a message to a field that has the terms of its folded text.
 func (f *field) addForCompliance(m *event.ChatMessage, folded string) {
-	indexer := indexers.Get().(*compliancequery.Indexer)
-	defer indexers.Put(indexer)
 	text := compliancequery.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links))
-	isTerm := func(word []byte) bool { return f.terms[string(word)] != nil }
-	if !indexer.Indexed(text, folded, isTerm, func(key string) { f.terms[tagKey+key] = present }) {
+	if !f.addKeys(text, folded) {
 		f.row = appendOriginal(f.row, text)
 	}
+}
+
+// addKeys adds the keys of a text to a field that has the terms of its folded form.
+func (f *field) addKeys(text, folded string) (foldedIsEnough bool) {
+	indexer := indexers.Get().(*compliancequery.Indexer)
+	defer indexers.Put(indexer)
+	isTerm := func(word []byte) bool { return f.terms[string(word)] != nil }
+	return indexer.Indexed(text, folded, isTerm, func(key string) { f.terms[tagKey+key] = present })
 }
 
 // meet narrows down by a condition.

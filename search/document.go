@@ -33,6 +33,7 @@ const (
 
 	tagImportant = "\x09"
 	tagKey       = "\x0b" // with a key for the compliance search
+	tagShared    = "\x0c" // with the id of a file
 )
 
 const (
@@ -92,6 +93,7 @@ type row struct {
 	at         event.Time
 	room, text []byte // as appendRoom and appendPacked write them
 	original   []byte // see appendOriginal; usually empty
+	files      []byte // the ids of its files, one after the other
 }
 
 func parseRow(b []byte) (r row, err error) {
@@ -104,7 +106,8 @@ func parseRow(b []byte) (r row, err error) {
 		}
 		if n > 0 && size <= uint64(len(b)-n) {
 			r.room, r.text = b[:n+int(size)-1], b[n+int(size)-1:]
-			if r.original, r.text = cutOriginal(r.text); len(r.text) > 0 {
+			r.files, r.text = cutPart(r.text, sharedFiles)
+			if r.original, r.text = cutPart(r.text, originalText); len(r.text) > 0 {
 				return r, nil
 			}
 		}
@@ -160,20 +163,13 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside
 	f := &field{terms: make(index_api.TokenFrequencies, min(len(text)/5, 100)+4), row: make([]byte, 0, len(text)+32)}
 	f.row = binary.BigEndian.AppendUint64(binary.AppendUvarint(f.row, m.ID), uint64(m.At))
 	f.row = appendRoom(f.row, e.Room)
-	for t := range words.Terms(text) {
-		f.terms[t] = present
-	}
+	f.addFiles(m.Links)
+	f.addTerms(text)
 	if audited {
 		f.addForCompliance(m, text)
 	}
 	f.row = appendPacked(f.row, text)
-	joined, complete := words.JoinedTerms(text)
-	if !complete {
-		joined = []string{tagSplit}
-	}
-	for _, t := range joined {
-		f.terms[t] = present
-	}
+	f.addJoinedTerms(text)
 	for _, t := range append(filterTags(e.Room, m), periodTag(m.At), blockTag(e.Offset)) {
 		f.terms[t] = present
 	}
@@ -191,6 +187,23 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside
 type field struct {
 	terms index_api.TokenFrequencies
 	row   []byte
+	size  int // of a text that the row does not have
+}
+
+func (f *field) addTerms(folded string) {
+	for t := range words.Terms(folded) {
+		f.terms[t] = present
+	}
+}
+
+func (f *field) addJoinedTerms(folded string) {
+	joined, complete := words.JoinedTerms(folded)
+	if !complete {
+		joined = []string{tagSplit}
+	}
+	for _, t := range joined {
+		f.terms[t] = present
+	}
 }
 
 func (f *field) Name() string                                         { return fieldText }
@@ -198,7 +211,7 @@ func (f *field) ArrayPositions() []uint64                             { return n
 func (f *field) Analyze()                                             {}
 func (f *field) Value() []byte                                        { return f.row }
 func (f *field) NumPlainTextBytes() uint64                            { return uint64(len(f.row)) }
-func (f *field) Size() int                                            { return len(f.row) }
+func (f *field) Size() int                                            { return len(f.row) + f.size }
 func (f *field) EncodedFieldType() byte                               { return 't' }
 func (f *field) AnalyzedLength() int                                  { return len(f.terms) }
 func (f *field) AnalyzedTokenFrequencies() index_api.TokenFrequencies { return f.terms }

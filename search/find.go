@@ -10,6 +10,7 @@ import (
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
+	"parley/projections"
 )
 
 // Match says how the words of a search are matched.
@@ -60,6 +61,8 @@ type MessageQuery struct {
 
 	synonyms   map[string][]string
 	compliance *compliancequery.Query
+
+	fileHasWords func(event.FileID) bool
 }
 
 // SetSynonyms lets each word or phrase of Text also find the phrases that a function returns for its folded form.
@@ -126,7 +129,10 @@ func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.Ro
 	if err != nil {
 		return Result{}, err
 	}
-	behind := !s.reaches(ctx, q.AsOf)
+	behind := !reaches(ctx, s.messagesRun, q.AsOf)
+	if err := s.addFiles(ctx, &q, which); err != nil {
+		return Result{}, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, s.within)
 	defer cancel()
 	res, err := s.find(ctx, &q, which, visible)
@@ -152,6 +158,9 @@ func (s *Search) Page(ctx context.Context, q MessageQuery, visible func(event.Ro
 func (s *Search) complete(ctx context.Context, q *MessageQuery, visible func(event.RoomID) bool) (res Result, err error) {
 	which, err := q.selection()
 	if err == nil {
+		err = s.addFiles(ctx, q, which)
+	}
+	if err == nil {
 		res, err = s.find(ctx, q, which, visible)
 	}
 	if err != nil {
@@ -166,11 +175,11 @@ const (
 	catchUpEvents = 50_000
 )
 
-// reaches reports whether the index of messages has an event, or gets it soon.
-func (s *Search) reaches(ctx context.Context, o event.Offset) bool {
+// reaches reports whether an index has an event, or gets it soon.
+func reaches(ctx context.Context, index *projections.Runner, o event.Offset) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
 	defer cancel()
-	return o <= s.messagesRun.Offset()+catchUpEvents && s.messagesRun.WaitFor(ctx, o) == nil
+	return o <= index.Offset()+catchUpEvents && index.WaitFor(ctx, o) == nil
 }
 
 // Audit returns the first matching messages, up to most: also earlier versions, those of rooms without history, and those that have
@@ -185,6 +194,9 @@ func (s *Search) AuditWithin(ctx context.Context, q MessageQuery, most int,
 	within func(event.RoomID, event.Offset) bool,
 ) (hits []Hit, upTo event.Offset, err error) {
 	which, err := q.selectionFor(false)
+	if err == nil {
+		err = s.addFiles(ctx, &q, which)
+	}
 	if err != nil {
 		return nil, 0, err
 	}

@@ -63,6 +63,11 @@ func (m Matcher) Matches(p *Prepared) bool {
 		(!s.file || has(tagFile)) && (!s.important || has(tagImportant)) && s.words.Finds(p.text)
 }
 
+// MatchesText reports whether a text has the words of the query, whatever its filters.
+func (m Matcher) MatchesText(text string) bool {
+	return m.which.words.Finds([]byte(words.FoldText(text)))
+}
+
 // Keys returns keys of which every matching message has at least one. So a map finds the few among many matchers that
 // are worth trying for a message.
 func (m Matcher) Keys() []string {

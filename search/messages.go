@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 12
+	messagesVersion = 13
 )
 
 func messagesKind(log projections.Source) kind {

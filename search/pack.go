@@ -15,6 +15,7 @@ const (
 	plainText = iota
 	pairedText
 	originalText // see appendOriginal
+	sharedFiles  // see field.addFiles
 )
 
 // appendPacked appends a text as rows have it.
@@ -56,9 +57,10 @@ func appendOriginal(b []byte, text string) []byte {
 	return append(binary.AppendUvarint(append(b, originalText), uint64(len(text))), text...)
 }
 
-// cutOriginal is the inverse of appendOriginal. packed is empty if the bytes are damaged.
-func cutOriginal(b []byte) (original, packed []byte) {
-	if len(b) == 0 || b[0] != originalText {
+// cutPart returns the part of a row that begins with a byte and its length, if it is next. rest is empty if the bytes
+// are damaged.
+func cutPart(b []byte, first byte) (part, rest []byte) {
+	if len(b) == 0 || b[0] != first {
 		return nil, b
 	}
 	size, n := binary.Uvarint(b[1:])

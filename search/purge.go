@@ -27,7 +27,7 @@ const (
 	purgePoll = 20 * time.Millisecond
 )
 
-// Purge removes the words of removed messages and rooms, up to an offset, from the files of the indexes. It writes the
+// Purge removes the words of removed messages, rooms and files, up to an offset, from the indexes. It writes the
 // segments with deleted documents again. Searches and the runner continue meanwhile. It waits for the end of a rebuild or a copy.
 //
 // A deleted document is no longer found once its batch returns, but its words stay in the segment files until Bleve
@@ -35,7 +35,9 @@ const (
 // as a second segment, forces merges, and repeats this until the old files of these segments are gone or ctx ends. It does not
 // overwrite blocks that the file system has freed.
 func (s *Search) Purge(ctx context.Context, to event.Offset) error {
-	if err := errors.Join(s.messages.purgeAt(ctx, s.messagesRun, to), s.rooms.purgeAt(ctx, s.roomsRun, to)); err != nil {
+	err := errors.Join(s.messages.purgeAt(ctx, s.messagesRun, to), s.rooms.purgeAt(ctx, s.roomsRun, to),
+		s.files.purgeAt(ctx, s.filesRun, to))
+	if err != nil {
 		return fmt.Errorf("cannot remove erased texts from the search index: %w", err)
 	}
 	return nil

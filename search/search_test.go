@@ -460,9 +460,13 @@ func TestUnknownKindStopsBothIndexes(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s{%s} %v", f.GetName(), m.Label[0].GetValue(), m.Gauge.GetValue()))
 		}
 	}
-	want := "[parley_search_documents{search_messages} 0 parley_search_documents{search_rooms} 2 " +
+	want := "[parley_search_documents{search_files} 0 " +
+		"parley_search_documents{search_messages} 0 parley_search_documents{search_rooms} 2 " +
+		"parley_search_lag_events{search_files} 1 " +
 		"parley_search_lag_events{search_messages} 1 parley_search_lag_events{search_rooms} 1 " +
+		"parley_search_offset{search_files} 2 " +
 		"parley_search_offset{search_messages} 2 parley_search_offset{search_rooms} 2 " +
+		"parley_search_stopped{search_files} 1 " +
 		"parley_search_stopped{search_messages} 1 parley_search_stopped{search_rooms} 1]"
 	if fmt.Sprint(got) != want {
 		t.Errorf("metrics are %v\nwant %s", got, want)

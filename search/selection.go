@@ -32,6 +32,8 @@ type selection struct {
 	text      []byte     // for has
 
 	compliance *compliancequery.Query // in the place of words; may be nil
+	files      *byFiles               // an alternative to the words; may be nil
+	hasNoRows  bool                   // the documents are those of files
 }
 
 // selecting returns the selection of all messages in some rooms by some authors.
@@ -46,11 +48,15 @@ func selecting(rooms []event.RoomID, authors []event.Principal) *selection {
 	return s
 }
 
-// has reports whether the row of a candidate is selected. Authors and files are not in the row; candidates have them.
+// has reports whether the row of a candidate is selected. Authors are not in the row; candidates have them.
 func (s *selection) has(r row) bool {
 	if r.at < s.from || r.at > s.to || len(s.rooms) > 0 && !s.rooms[tagRoom+string(r.room)] {
 		return false
 	}
+	return s.hasWords(r) || s.files != nil && s.files.selects(r)
+}
+
+func (s *selection) hasWords(r row) bool {
 	s.text = appendUnpacked(s.text[:0], r.text)
 	if s.compliance != nil {
 		return s.compliance.FindsFolded(s.text, string(r.original))
@@ -66,11 +72,13 @@ type candidates struct {
 	docs  *roaring.Bitmap
 	exact bool // all of them are selected
 	err   error
+
+	hasNoRows bool // so terms are always worth reading
 }
 
 // candidates narrows down no further when ctx has ended.
 func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
-	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true}
+	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true, hasNoRows: s.hasNoRows}
 	if len(s.without) > 0 {
 		excluded := *c
 		excluded.keep(s.without...)
@@ -85,7 +93,7 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	if s.important {
 		c.keep(tagImportant)
 	}
-	split := *c
+	split, sharing := *c, *c
 	required, others := s.words.Required()
 	c.needs(ctx, required, words.Whole)
 	if len(s.rooms) > 0 {
@@ -110,6 +118,10 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 		if !split.docs.IsEmpty() {
 			c.docs, c.exact = roaring.Or(c.docs, split.docs), false
 		}
+	}
+	if s.files != nil {
+		s.files.narrow(ctx, &sharing)
+		c.docs, c.exact, c.err = roaring.Or(c.docs, sharing.docs), false, cmp.Or(c.err, sharing.err)
 	}
 	if s.from != math.MinInt64 || s.to != math.MaxInt64 {
 		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(periodTag(s.from), after(periodTag(s.to)), visit) })
@@ -211,6 +223,9 @@ func (c *candidates) narrow(ctx context.Context, some int, find func(visit func(
 	}
 	var terms []string
 	most := int(c.docs.GetCardinality())/termCost + 1
+	if c.hasNoRows {
+		most = math.MaxInt
+	}
 	worth := some < most && ctx.Err() == nil
 	if worth {
 		c.err = find(func(t string) bool {

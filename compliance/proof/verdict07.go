@@ -115,7 +115,7 @@ func (r *Report) culledCoverage() (out sentences) {
 			fmt.Sprintf("According to the server, each hit is produced with its versions, its thread, and %s on "+
 				"either side, within the selection, unless they are withheld. The sender can have added single "+
 				"messages.", plain.Count(plan.Around, "message")),
-			"The contents of attachments were not searched for the terms.")
+			plan.AboutFiles())
 	}
 	return out
 }

@@ -18,7 +18,7 @@ func (a *API) furtherHits(l *listing, typed string) core.FurtherHits {
 		if l.own.Typed == nil || a.Search == nil {
 			return a.readFurtherHits(ctx, l, among)
 		}
-		d, q := a.core.Desk(), desk.Question{Query: l.own.Query}
+		d, q := a.core.Desk(), desk.Question{Query: l.own.Query, InFiles: l.own.InFiles}
 		d.State, q.Text = l.state, typed
 		return d.FurtherHits(ctx, q, among)
 	}

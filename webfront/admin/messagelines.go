@@ -11,6 +11,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/past/recipients"
+	"parley/internal/text/excerpt"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
@@ -91,7 +92,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	var leftOut adminapi.ReceivedLeftOut
 	d := a.core.Desk()
 	if l.search {
-		err = cmp.Or(l.own.AsSearch(r.Context(), d), l.anybody.AsSearch(r.Context(), d))
+		err = l.prepareSearch(r, d, &scope)
 	} else {
 		err = cmp.Or(l.own.WithSearch(r.Context(), d), l.anybody.WithSearch(r.Context(), d))
 	}
@@ -113,6 +114,21 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	return a.narrow(r.Context(), l.state, &l.own, q.Filter, l.roomIDs())
 }
 
+// prepareSearch compiles the words of a search.
+func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disclosure) error {
+	typed := l.own.Query
+	if err := cmp.Or(l.own.AsSearch(r.Context(), d), l.anybody.AsSearch(r.Context(), d)); err != nil {
+		return err
+	}
+	if l.own.Typed == nil && r.URL.Query().Get(core.FileContents.Name) == "true" {
+		return chat.Refuse(chat.CodeInvalid, "the contents of files are searched only for words with a letter or a "+
+			"digit, in any case: leave out --case-sensitive or --file-contents")
+	}
+	files, err := core.SearchFiles(r, d, typed, scope)
+	l.own.InFiles, l.anybody.InFiles, scope.Files = files, files, files != nil
+	return err
+}
+
 // matchingTexts returns the texts beside messages that a search selects, oldest first. It warns of unsearched files.
 func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) ([]desk.OtherText, error) {
 	d := a.core.Desk()
@@ -121,19 +137,25 @@ func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) 
 	if err != nil {
 		return nil, err
 	}
-	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs()}
+	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles}
 	asked.Text = r.URL.Query().Get(core.SearchWords.Name)
 	if err := core.WarnOfUnsearchedFiles(w, r, d, asked, l.byOthers, texts); err != nil {
 		return nil, err
 	}
 	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
-	return slices.DeleteFunc(texts, func(t desk.OtherText) bool {
+	texts = slices.DeleteFunc(texts, func(t desk.OtherText) bool {
 		filter := own
 		if t.ReceivedIn(l.byOthers) {
 			filter = anybody
 		}
-		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts)
-	}), nil
+		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts) && !t.FoundBy(l.own.InFiles)
+	})
+	for i := range texts {
+		for _, file := range texts[i].Files {
+			texts[i].Excerpts = l.own.InFiles.AppendExcerpt(texts[i].Excerpts, file.ID, file.Name)
+		}
+	}
+	return texts, l.own.InFiles.Err()
 }
 
 // showMessages answers with a line for each message that a request selects. A search can add other texts.
@@ -233,10 +255,19 @@ func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *c
 	if !l.search {
 		return shown, err
 	}
-	return FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}, err
+	found := FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}
+	return withExcerpts(found, l.own.InFiles.Excerpts(m.Links)), cmp.Or(err, l.own.InFiles.Err())
+}
+
+func withExcerpts(m FoundMessage, excerpts []excerpt.OfFile) FoundMessage {
+	if len(excerpts) > 0 {
+		m.Excerpts = &excerpts
+	}
+	return m
 }
 
 func showOtherText(s *chat.State, t *desk.OtherText) FoundMessage {
 	message := Message{Room: chat.RoomURI(s.Domain(), t.Room), Offset: t.Offset, At: t.At, By: t.Author, Body: t.Text}
-	return FoundMessage{Message: message, RoomName: t.RoomName, Author: t.Author, Text: t.Text, Kind: t.Kind}
+	found := FoundMessage{Message: message, RoomName: t.RoomName, Author: t.Author, Text: t.Text, Kind: t.Kind}
+	return withExcerpts(found, t.Excerpts)
 }

@@ -31,7 +31,7 @@ func (a *API) messageRoutes() []core.Route {
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first",
 			Handle:  a.core.SearchingHold(a.searchMessages),
 			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
-				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold})},
+				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold, core.FileContents})},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",
@@ -137,7 +137,7 @@ func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) error {
 // narrow asks the indexes for the candidates of a selection. typed are its words as they were given. No rooms means all.
 func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, typed string, in []event.RoomID) (err error) {
 	if sel.Typed != nil && a.Search != nil {
-		d, asked := a.core.Desk(), desk.Question{Query: sel.Query, Rooms: in}
+		d, asked := a.core.Desk(), desk.Question{Query: sel.Query, Rooms: in, InFiles: sel.InFiles}
 		d.State, asked.Text = s, typed
 		if sel.Among, err = d.Among(ctx, asked); err != nil && chat.AsRefusal(err).Code != chat.CodeInvalid { // more words than the index takes
 			return a.core.NameNodeIn(err)

@@ -23,6 +23,7 @@ import (
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
+	"parley/internal/front/filesearch"
 	"parley/internal/front/httpd"
 	"parley/internal/front/people"
 	"parley/internal/text/filetext"
@@ -87,6 +88,7 @@ type Config struct {
 	// ReadFile reads an upload that a content policy could block; nil: such uploads are refused.
 	ReadFile func(ctx context.Context, content *os.File, extension string, urgent bool) (filetext.Result, error)
 	Policies *policycache.Cache // the compiled content policies; nil: each upload compiles those that it needs
+	Log      filesearch.Log     // has the texts of files; nil: no search looks into them
 	// Mentions visits the messages that mention a user, up to Pool.State at least; nil: none are known.
 	Mentions func(user event.Principal, visit func(event.RoomID, uint64) bool) error
 	// Spans is mentions.Mentions.Spans, which knows the accounts of the past. nil: the room state is asked.

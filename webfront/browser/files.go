@@ -241,5 +241,10 @@ func (f *Front) file(ctx context.Context, id event.FileID) (out projected.File, 
 		return out, false, err
 	}
 	out, ok, err = f.cfg.Files.Get(id)
-	return out, ok && out.Shown() && !out.DueAt(event.Time(time.Now().UnixNano())), err
+	return out, ok && isShared(&out, time.Now()), err
+}
+
+// isShared reports whether users can have a file that exists.
+func isShared(file *projected.File, now time.Time) bool {
+	return file.Shown() && !file.DueAt(event.Time(now.UnixNano()))
 }

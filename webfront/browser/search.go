@@ -14,11 +14,11 @@ import (
 
 	"parley/internal/front/access/gate"
 	"parley/internal/front/answer"
+	"parley/internal/front/filesearch"
 	"parley/internal/text/spans"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/history"
 	"parley/search"
 	"parley/webfront/internal/topicfeeds"
 )
@@ -34,11 +34,13 @@ type Found struct {
 	Hint string `json:"hint,omitempty"`
 	// Doubt explains why what looks like a query with operators was searched for as plain words.
 	Doubt string `json:"doubt,omitempty"`
-	// UnsearchedFiles counts the files that the filters select: no search reads their contents. Only the first page of
-	// a search for words has it.
+	// UnsearchedFiles counts the files that the filters select, and whose contents were not wholly searched. Only the
+	// first page of a search for words has it.
 	UnsearchedFiles int `json:"unsearched_files,omitempty"`
 	// MoreUnsearched says that counting these files has ended early.
 	MoreUnsearched bool `json:"more_unsearched,omitempty"`
+	// Files counts the files that the filters select by the outcome of their reading, if their contents were searched.
+	Files filesearch.Counts `json:"files,omitempty"`
 
 	// Only for a topic feed.
 	Seen event.Offset `json:"seen,omitempty"`  // later hits by other people are new
@@ -105,9 +107,10 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 		ask.Rooms = searched
 	}
 	var hits []search.Hit
+	var files *filesearch.Search
 	var err error
 	if len(searched) > 0 {
-		hits, err = c.find(ctx, st, ask)
+		hits, files, err = c.find(ctx, st, ask)
 	}
 	out := Found{Hits: []Hit{}, Hint: words.Hint(asked.Text)}
 	if asked.Doubt != nil {
@@ -122,14 +125,14 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 		hits = hits[:hitsPerPage]
 		out.Before = hits[hitsPerPage-1].Offset
 	}
-	found := c.gate().Search()
+	found := c.gate().SearchWithFiles(files)
 	for _, h := range hits {
 		if err := found.Add(ctx, h.Room, h.MessageID, nil); err != nil {
 			return Found{}, err
 		}
 	}
 	if len(searched) > 0 && ask.Text != "" && ask.Before == 0 && !c.asksForTopicFeed() {
-		out.UnsearchedFiles, out.MoreUnsearched = c.countFiles(ctx, st, ask)
+		c.countFiles(ctx, st, ask, files, &out)
 	}
 	var shown []gate.Hit
 	found.Record(chat.SearchMessages{Rooms: searched, Everywhere: len(searched) == 0 || len(searched) == chat.MaxJoinRooms,
@@ -214,41 +217,27 @@ func zoneOfDays(name, offset string) (*time.Location, error) {
 
 // find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.
 // A topic feed never does, because whether a message matches must not depend on how many others do.
-func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
+func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery,
+) ([]search.Hit, *filesearch.Search, error) {
 	visible := gate.SearchableBy(st, c.ticket.User)
+	files, err := c.searchFiles(ctx, st, &ask)
+	if err != nil {
+		return nil, nil, err
+	}
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
 	if err != nil || len(hits) == ask.Limit || c.asksForTopicFeed() {
-		return hits, err
+		return hits, files, err
 	}
 	if first := ask; ask.Before != 0 { // all pages of a search are of one kind, or the last would suggest that the others lack nothing
 		first.Before = 0
 		if all, err := c.front.cfg.Pool.FindMessages(ctx, first, visible); err == nil && len(all) == ask.Limit {
-			return hits, nil
+			return hits, files, nil
 		}
 	}
 	ask.Parts = search.AnyPart
-	return c.front.cfg.Pool.FindMessages(ctx, ask, visible)
-}
-
-// countFiles counts the files of the messages that the user would find with has:file in the place of the words. A
-// failure only ends the count, because the hits are still of use.
-func (c *call) countFiles(ctx context.Context, st *chat.State, ask search.MessageQuery) (count int, more bool) {
-	ask.Text, ask.Match, ask.HasFile, ask.Limit = "", search.AllWords, true, search.MaxMessages
-	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, gate.SearchableBy(st, c.ticket.User))
-	files := map[event.Link]bool{}
-	note := func(m *history.Message) (keep bool) {
-		for _, link := range m.Links {
-			if link.Kind == event.LinkFile {
-				files[link] = true
-			}
-		}
-		return false
+	if files, err = c.searchFiles(ctx, st, &ask); err != nil {
+		return nil, nil, err
 	}
-	counting := c.gate().Search()
-	for _, hit := range hits {
-		if counting.Add(ctx, hit.Room, hit.MessageID, note) != nil {
-			return len(files), true
-		}
-	}
-	return len(files), err != nil || len(hits) == ask.Limit
+	hits, err = c.front.cfg.Pool.FindMessages(ctx, ask, visible)
+	return hits, files, err
 }

@@ -41,6 +41,7 @@ func init() {
 		{"withdraw", 6, webClient, quick, withMessage(withdraw, hasAuthorOnline)},
 		{"share-file", 20, webClient, quick, shareFile},
 		{"download", 20, webClient, quick, withMessage(download, hasFile)},
+		{"search-in-file", 10, webClient, quick, withMessage(searchInFile, hasFile)},
 		{"react", 8, webClient, quick, withMessage(react)},
 		{"pin", 6, webClient, quick, withMessage(pin)},
 		{"enter", 10, webClient, quick, enterOrLeave},

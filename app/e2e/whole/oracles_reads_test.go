@@ -133,11 +133,16 @@ func compareReadersWithShown(w *world, complain complaint) {
 				complain("Who saw this? lacks somebody who was sent the message",
 					"%s in %s, %s: %+v", m, m.room, p, readers)
 			}
-			if m.file == nil || !shown[p][m.file.content] || slices.Contains(ways[p], "download") {
+			if m.file == nil || !shown[p][m.file.content] {
 				continue
 			}
-			complain("Who saw this? lacks a download",
-				"%s has downloaded the file of %s in %s: %+v", p, m, m.room, readers)
+			way, kind := "download", "Who saw this? lacks a download"
+			if strings.Contains(p.shown[m.file.content], "file_contents") {
+				way, kind = "excerpt", "Who saw this? lacks an excerpt"
+			}
+			if !slices.Contains(ways[p], way) {
+				complain(kind, "%s has got the file of %s in %s: %+v", p, m, m.room, readers)
+			}
 		}
 	}
 }

@@ -55,6 +55,7 @@ var oracles = []oracle{
 	{"topic feeds", atChecks, compareTopicFeedsWithSearch},
 	{"counts", atChecks, compareCountsWithLists},
 	{"compliance search", atChecks, compareComplianceSearch},
+	{fileSearchOracle, atChecks, compareFileSearchWithDownloads},
 	{"erasure", atChecks, searchForErasedWords},
 	{"export and import", atChecks, compareImportedCopy},
 	{"health", atChecks, checkHealth},

@@ -69,6 +69,10 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `screened.Screening.Name = name
 			if BUG { _, _ = fs.Finish(c.r.Context(), k, name) }`,
 	}},
+	{fileSearchOracle, userFindsOthers, "share-file#1 pause#1", planted.Bug{
+		Name: "a user's search looks into no file", File: "webfront/browser/searchfiles.go",
+		Is: "return isShared(file,", Becomes: "return !BUG && isShared(file,",
+	}},
 	{"catching up", unreadIsMissing, "post#7 sip-sign-in#2 pause#1 sip-sign-in#6", planted.Bug{
 		Name: "all devices of a user have one position", File: "sipfront/internal/catchup/backlog.go",
 		Is: "b.First = max(b.View.Next, 1)",

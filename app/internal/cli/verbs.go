@@ -476,7 +476,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 		}
 		return
 	}
-	columns := withHiddenColumn(r.v.Columns, list)
+	columns := withExcerptColumn(withHiddenColumn(r.v.Columns, list), list)
 	if shell.Terminal(r.a.Stdout) { // scripts may count the columns
 		columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
 		if r.v.Path == jobsPath {
@@ -555,6 +555,9 @@ func messageLine(o map[string]json.RawMessage) []byte {
 		} else if !strings.Contains(text, l.URI) || !strings.Contains(text, l.Name) {
 			line = fmt.Appendf(line, "  link %q to %q", l.Name, l.URI)
 		}
+	}
+	if found := excerptsOf(o); found != "" {
+		line = fmt.Appendf(line, "  found in %s", found)
 	}
 	var traits event.Traits
 	whole, _ := json.Marshal(o) // it was JSON before

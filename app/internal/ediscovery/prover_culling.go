@@ -82,15 +82,30 @@ func (p *Prover) plan(
 	if err != nil {
 		return chosen, err
 	}
+	var unreadFiles string
+	if q.Filter != "" {
+		files, err := q.Terms.Files()
+		if err != nil {
+			return chosen, err
+		}
+		chosen.Plan.SearchedFiles, chosen.Plan.UnreadFiles = files.Searched, files.Unread
+		if files.Unread > 0 {
+			unreadFiles = fmt.Sprintf("the terms could not be searched in all the contents of %s (%s)",
+				plain.Count(files.Unread, "file"), files.Reasons)
+		}
+	}
 	isOptional := func(ref choose.Ref) bool { return !required[ref] }
 	if outside := slices.DeleteFunc(slices.Clone(chosen.Outside), isOptional); len(outside) > 0 {
 		return chosen, chat.Refuse(chat.CodeNotFound, "the people, rooms and period of this export have no message "+
 			"%s. Check the id with `parley message find`", nameMessages(state, outside))
 	}
 	if q.Filter != "" && !chosen.Produces {
-		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message among the people, rooms and "+
-			"period of this export. Check their spelling; the contents of files are not searched",
-			plain.Quote(q.Filter))
+		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message and no file among the people, "+
+			"rooms and period of this export. %s", plain.Quote(q.Filter),
+			strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
+	}
+	if unreadFiles != "" {
+		q.Tell(unreadFiles)
 	}
 	for _, warning := range cullingWarnings(state, q, &chosen) {
 		q.Tell(warning)

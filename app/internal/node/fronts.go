@@ -134,7 +134,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now,
 		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
 		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
-		Policies: &n.agent.Policies, ReadFile: n.fileReader.Read,
+		Policies: &n.agent.Policies, ReadFile: n.fileReader.Read, Log: n.log,
 		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader, Previous: n.newestBrowser.Load(),
 		Leader: n.webLeader, Unreachable: n.cfg.Listen.HTTPS == "",
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})

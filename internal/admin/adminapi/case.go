@@ -60,10 +60,19 @@ func (q *CaseQuery) Tell(warning string) {
 
 // CaseTerms finds the hits of one export.
 type CaseTerms interface {
-	// Finds reports whether a message has the terms.
+	// Finds reports whether a message or one of its files has the terms.
 	Finds(message *event.Envelope) bool
+	// Files says what Finds has done with the files of the messages. After an error, it may have missed hits.
+	Files() (CaseFiles, error)
 	// Unused returns the words and phrases that no hit has had so far, apart from those after NOT.
 	Unused() []string
+}
+
+// CaseFiles says how far the terms of an export were searched in the contents of files.
+type CaseFiles struct {
+	Searched bool
+	Unread   int    // files that the pool had not wholly read
+	Reasons  string // why, for people
 }
 
 // CaseAround is the default of CaseQuery.Around.

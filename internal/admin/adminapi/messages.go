@@ -1,6 +1,7 @@
 package adminapi
 
 import (
+	"parley/internal/text/excerpt"
 	"parley/log/event"
 )
 
@@ -94,4 +95,7 @@ type FoundMessage struct {
 	Text     string          `json:"text" doc:"the same as body"`
 
 	Kind string `json:"kind,omitempty" doc:"if it is no message: room_change, upload, blocked or text"`
+
+	// Excerpts is a pointer, so that the struct stays comparable.
+	Excerpts *[]excerpt.OfFile `json:"excerpts,omitempty" doc:"with file_contents: of its files that have the words"`
 }

@@ -26,6 +26,20 @@ type Plan struct {
 
 	// SealedKinds has the kinds of events with other texts that can quote a message, such as topics. See Sieve.Seals.
 	SealedKinds []string `json:"sealed_kinds,omitempty"`
+
+	// SearchedFiles says that the terms were also searched in the contents of files. UnreadFiles is then the number of
+	// files in the scope that the pool had not wholly read.
+	SearchedFiles bool `json:"searched_files,omitempty"`
+	UnreadFiles   int  `json:"unread_files,omitempty"`
+}
+
+// AboutFiles says whether the terms were searched in the contents of files.
+func (p *Plan) AboutFiles() string {
+	if !p.SearchedFiles {
+		return "The contents of attachments were not searched for the terms."
+	}
+	return fmt.Sprintf("According to the server, the contents of attachments were searched too. "+
+		"Attachments that it had not wholly read, such as scans: %d.", p.UnreadFiles)
 }
 
 // Withheld is a message that an export withholds.
@@ -79,6 +93,8 @@ func (p *Plan) Check() error {
 		return errors.New("only an export by terms can list messages")
 	case !utf8.ValidString(p.Terms) || p.Around < 0:
 		return errors.New("the terms are not UTF-8, or the number of messages around a hit is negative")
+	case p.SearchedFiles && p.Terms == "", p.UnreadFiles < 0, p.UnreadFiles > 0 && !p.SearchedFiles:
+		return errors.New("only an export by terms can search files, and count those that it could not read")
 	case len(p.Listed) > maxRanges:
 		return fmt.Errorf("the terms produce more than %d separate messages; export shorter periods", maxRanges)
 	}

@@ -282,8 +282,8 @@ func (f *deedFilter) concernsRoom(e *event.Envelope) (bool, error) {
 	if scope := read.Scope(); slices.ContainsFunc(existing, scope.Covers) && (scope.Messages || scope.Files) {
 		return true, nil
 	}
-	shown, err := f.d.shownBy(e)
-	return slices.ContainsFunc(shown, func(h event.Hit) bool { return asked(h.Room) }), err
+	listed, err := f.d.listedBy(e)
+	return slices.ContainsFunc(listed.Shown, func(h event.Hit) bool { return asked(h.Room) }), err
 }
 
 // roomsOf returns the rooms that an event names.

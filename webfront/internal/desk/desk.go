@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"parley/internal/admin/dump"
+	"parley/internal/front/filesearch"
 	"parley/internal/past/logreplay"
 	"parley/internal/text/spans"
 	"parley/internal/views/auditindex"
@@ -29,6 +30,7 @@ type Desk struct {
 	Traces   *traces.Finder    // nil: only the history counts in a search
 	Index    *auditindex.Index // nil: the whole log is read
 	Search   *search.Search    // nil: the same
+	Files    filesearch.Files  // nil: no search looks into files
 
 	Threads func() *threads.Index // nil: messages do not name their threads
 

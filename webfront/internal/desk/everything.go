@@ -70,11 +70,12 @@ func (d *Desk) Matching(ctx context.Context, q Question, byOthers recipients.Rec
 		}
 		message := history.Message{Text: strings.Join(text.Texts, "\n")}
 		message.By, message.At = text.Author, text.Written
-		if asked.means(text.Room, &message) && (a.After == 0 || a.order(passed, text.candidate()) < 0) {
+		isMeant := asked.means(text.Room, &message) || asked.covers(text.Room, &message) && text.FoundBy(a.InFiles)
+		if isMeant && (a.After == 0 || a.order(passed, text.candidate()) < 0) {
 			hits = append(hits, text.SearchHit)
 		}
 	}
-	return hits, nil
+	return hits, a.InFiles.Err()
 }
 
 // With returns the first n hits of a page and of other hits, which come from Matching.

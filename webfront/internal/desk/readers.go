@@ -23,6 +23,7 @@ const (
 	Live     Way = "live"
 	History  Way = "history"
 	Searched Way = "search"
+	Excerpt  Way = "excerpt"
 	Download Way = "download"
 	Looked   Way = "administrator"
 )
@@ -30,7 +31,7 @@ const (
 // Reader is somebody who got something in one way, under one purpose.
 type Reader struct {
 	Actor
-	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console"`
+	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console"`
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`
@@ -123,12 +124,12 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 			return nil, err
 		}
 	}
-	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded}
+	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded, event.KindMessageSearched}
 	if s.File == "" {
 		if err := t.visits(ctx); err != nil {
 			return nil, err
 		}
-		kinds = append(kinds, event.KindMessageSearched, event.KindMessagesShown)
+		kinds = append(kinds, event.KindMessagesShown)
 	}
 	reads, err := t.readsFrom(first, kinds)
 	if err != nil {
@@ -245,6 +246,9 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			t.addDownload(e, v.File, how{})
 		}
 	case *event.MessageSearched:
+		if err := t.addExcerpts(e, v.Excerpts, how{}); err != nil || t.File != "" {
+			return err
+		}
 		if len(v.Shown) > 0 {
 			t.gotBy(e, v.Endpoint, Searched, t.rangesOf(v.Shown)...)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3

@@ -13,10 +13,17 @@ import (
 // are noted by its MessagesShown.
 func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.AdminRead) error {
 	scope := read.Scope()
-	if !scope.Covers(t.ID) {
+	if !scope.Covers(t.ID) && !scope.InFiles {
 		return nil
 	}
 	maybe := how{way: Looked, perhaps: true, purpose: read.Purpose, erased: e.Erased, via: credentialOf(read)}
+	if scope.InFiles {
+		mayHaveFound, err := t.lookedIntoFiles(ctx, e, read, maybe)
+		if err != nil || !scope.Covers(t.ID) {
+			return err
+		}
+		scope.InFiles, scope.Files = mayHaveFound, false // it had no whole files
+	}
 	if t.Review != nil {
 		report, err := t.Review.reportReadBy(read)
 		if err != nil || report != nil && report.Room != t.ID {
@@ -30,11 +37,11 @@ func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.Admin
 	case scope.File != "":
 		t.addDownload(e, scope.File, how{purpose: read.Purpose, via: maybe.via})
 	case scope.Files && !scope.Messages: // before format 0.4: a download, or a page of messages
-		shown, err := t.shownBy(e)
+		shown, err := t.listedBy(e)
 		if err != nil {
 			return err
 		}
-		if len(shown) == 0 && (t.wholeRoom() || len(t.files)+len(t.possibleFiles) > 0) {
+		if len(shown.Shown) == 0 && (t.wholeRoom() || len(t.files)+len(t.possibleFiles) > 0) {
 			t.add(e.By, e.At, maybe)
 		}
 	case t.File != "":
@@ -48,16 +55,16 @@ func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.Admin
 	return nil
 }
 
-// shownBy returns the messages that a privileged read has listed.
-func (d *Desk) shownBy(read *event.Envelope) ([]event.Hit, error) {
+// listedBy returns what a privileged read has listed.
+func (d *Desk) listedBy(read *event.Envelope) (listed event.MessagesShown, err error) {
 	next, err := d.Log.Read(read.Offset+1, 1)
 	if err != nil || len(next) == 0 {
-		return nil, err
+		return listed, err
 	}
 	if v, ok := next[0].Event.(*event.MessagesShown); ok {
-		return v.Shown, nil
+		listed = *v
 	}
-	return nil, nil
+	return listed, nil
 }
 
 // hadMessagesIn reports whether the room had a message within the offsets of a scope when a read was recorded.
@@ -77,6 +84,10 @@ func (t *tally) disclosed(ctx context.Context, scope *event.Disclosure, v *versi
 	q := event.Query{Text: scope.Words, Match: scope.Match, CaseSensitive: scope.CaseSensitive,
 		From: scope.Since, To: scope.Until}
 	if v.Erased || q.CaseSensitive || q.Text == "" {
+		return t.selects(q, v)
+	}
+	if scope.InFiles && slices.ContainsFunc(v.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
+		q.Text = ""
 		return t.selects(q, v)
 	}
 	isFilter := q.Match != event.MatchBoolean

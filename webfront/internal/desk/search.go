@@ -10,7 +10,9 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
+	"parley/internal/front/filesearch"
 	"parley/internal/text/compliancequery"
+	"parley/internal/text/excerpt"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -25,6 +27,8 @@ type Question struct {
 	Rooms       []event.RoomID // empty: all
 	Oldest      bool           // first
 	After       event.Offset   // of the last hit of the page before; 0: none
+
+	InFiles *filesearch.Search // also finds messages by the contents of their files; may be nil
 
 	within  func(event.RoomID, event.Offset) bool // nil: all messages
 	hasFile bool                                  // only messages with a file
@@ -42,6 +46,8 @@ type SearchHit struct {
 	First    uint64 `json:"first_version,omitempty" doc:"of an edit: the message_id of the first version"`
 	Other
 	RoomRemoved bool `json:"room_removed,omitempty" doc:"only of an entry that is no message"`
+
+	Excerpts []excerpt.OfFile `json:"excerpts,omitempty" doc:"with file_contents: of its files that have the words"`
 
 	posted event.Time
 }
@@ -78,7 +84,8 @@ func (d *Desk) prepare(ctx context.Context, q Question) (*asked, error) {
 	return a, nil
 }
 
-func (a *asked) means(room event.RoomID, m *history.Message) bool {
+// covers reports whether a message passes the filters of the question.
+func (a *asked) covers(room event.RoomID, m *history.Message) bool {
 	inPeriod := m.At >= a.From && (a.To == 0 || m.Place().At <= a.To)
 	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || !inPeriod {
 		return false
@@ -86,10 +93,15 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if m.Erased || m.Replaces.Withdrawn || a.within != nil && !a.within(room, m.Offset) {
 		return false
 	}
-	if a.hasFile && !slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
+	return !a.hasFile || slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile })
+}
+
+func (a *asked) means(room event.RoomID, m *history.Message) bool {
+	if !a.covers(room, m) {
 		return false
 	}
-	return a.words.Size() == 0 || a.words.Finds(match.Texts(m.Title, m.Text, m.RTF, m.Links)...)
+	return a.words.Size() == 0 || a.words.Finds(match.Texts(m.Title, m.Text, m.RTF, m.Links)...) ||
+		a.InFiles.FindsAny(m.Links)
 }
 
 // order compares two messages as the hits are ordered.
@@ -108,6 +120,10 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 		q := search.MessageQuery{Text: a.Text, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest,
 			Before: a.After, After: a.After, HasFile: a.hasFile}
 		q.SetCompliance(a.words)
+		if a.InFiles != nil {
+			q.AsOf = d.State.Offset()
+			q.SetFiles(a.InFiles.Finds)
+		}
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
@@ -166,7 +182,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 	if full { // so that the caller can tell
 		indexed = append(indexed, make([]search.Hit, most-len(indexed))...)
 	}
-	return indexed, others, err
+	return indexed, others, cmp.Or(err, a.InFiles.Err())
 }
 
 // hit returns a message as it is now, nil if it does not match any more.
@@ -186,7 +202,7 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	m := &list[0]
 	m.Redated = d.placed(m.Offset, m.At) // also for a message that is not in the history
 	if !a.means(h.Room, m) {
-		return nil, 0, nil
+		return nil, 0, a.InFiles.Err()
 	}
 	thread, err := d.inThread(h.Room, cmp.Or(m.Replaces.Original(), m.ID))
 	if err != nil {

@@ -85,6 +85,9 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		}
 	}
 	what += sought(scope.Words, e.Erased)
+	if scope.InFiles {
+		what += ", also in the contents of files"
+	}
 	if len(scope.People) > 0 {
 		what += ", about " + t.people(scope.People, e.At)
 	}

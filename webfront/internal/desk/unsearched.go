@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"parley/internal/past/recipients"
@@ -11,14 +12,14 @@ import (
 // maxFileMessages is how many messages a search reads to count their files.
 const maxFileMessages = 1000
 
-// UnsearchedFiles counts the files within the rooms, people and period of a question: no search reads their contents.
-// A file counts once, even if several messages or versions have it. texts has the uploads that were never posted.
-func (d *Desk) UnsearchedFiles(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText,
-) (count int, complete bool, err error) {
+// FilesWithin returns the files within the rooms, people and period of a question, whatever its words. A file is there
+// once, even if several messages or versions have it. texts has the uploads that were never posted.
+func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText,
+) (within []SharedFile, complete bool, err error) {
 	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms}
 	others, err := d.Matching(ctx, q, byOthers, texts)
 	if err != nil {
-		return 0, false, err
+		return nil, false, err
 	}
 	withoutThreads := *d
 	withoutThreads.Threads, q.hasFile = nil, true
@@ -29,5 +30,5 @@ func (d *Desk) UnsearchedFiles(ctx context.Context, q Question, byOthers recipie
 			files[file] = true
 		}
 	}
-	return len(files), err == nil && hits.Total <= maxFileMessages, err
+	return slices.Collect(maps.Keys(files)), err == nil && hits.Total <= maxFileMessages, err
 }

@@ -22,6 +22,7 @@ import { address, at, may, some } from "./request.js";
  * @property {string} [as_read] the text with the names of mentioned people
  * @property {string} [title]
  * @property {{id: string, name: string, size: number}[]} [files]
+ * @property {{file: string, name: string, text: string}[]} [excerpts] of the files that have the words of a search
  * @property {string[]} [more]
  * @property {number} [reply_to]
  * @property {number} [thread] the id of its first message
@@ -161,6 +162,14 @@ export function drawContent(v, { mark, fileLink, afterFile }) {
       el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...mark(text))),
     ),
     v.files && el("ul", { class: "attached" }, ...v.files.map(file)),
+    ...(v.excerpts ?? []).map(({ name, text }) =>
+      el(
+        "blockquote",
+        { class: "excerpt" },
+        el("small", { class: "dim" }, "Found in ", el("bdi", {}, name)),
+        el("p", { dir: "auto" }, ...mark(text)),
+      ),
+    ),
   );
 }
 

@@ -43,7 +43,7 @@ export const search = {
       ["A room", href(["search", "room"]), what === "room"],
       ["A person", href(["search", "person"]), what === "person"],
     ]);
-    const finds = "Messages, file names, topics and room names, in all rooms: also edited, withdrawn or blocked texts.";
+    const finds = "Messages, files, topics and room names, in all rooms: also edited, withdrawn or blocked texts.";
     view.main.append(heading("Search", finds), ways);
     return what === "room" ? chooseRoom(view) : what === "person" ? choosePerson(view) : showSearch(view);
   },
@@ -152,6 +152,7 @@ export async function hits(values, signal, matter) {
   } = values;
   const question = {
     all_texts: true,
+    file_contents: self.hasFormat07 || "",
     with_rooms: (with_rooms && user_uri?.length > 0) || "",
     with_conversations,
     filter,

@@ -50,9 +50,9 @@ var recordedRoutes = []recordedRoute{
 	{route: "GET /log/state", base: "at={head}&room={name}", messages: true,
 		variants: "at={posted} at={then} room= room={room} messages=0 messages=1"},
 	{route: "GET /messages", base: "filter=mark", messages: true,
-		variants: "case_sensitive=true" + bySearch},
+		variants: "case_sensitive=true file_contents=true" + bySearch},
 	{route: "GET /messages/page", messages: true,
-		variants: "category={category} oldest_first=true after={posted} csv=true" + bySearch},
+		variants: "category={category} oldest_first=true after={posted} csv=true file_contents=true" + bySearch},
 	{route: "GET /review/context", base: "item={item}", messages: true, variants: "item={item} around=0 around=1"},
 	{route: "GET /review/items", variants: "supervision=0 status=closed after={item} result_size=1 " +
 		"verdict=violation author={user} policy= since=2020-01-01T00:00:00Z until=2020-01-01T00:00:00Z csv=true"},

@@ -23,6 +23,9 @@ var (
 var AllTexts = Option{Name: "all-texts", Kind: Switch, Query: true,
 	Help: "with --json: also list what is no message, such as topics and blocked texts; other output always has it"}
 
+var fileContents = Option{Name: "file-contents", Kind: Switch, Query: true,
+	Help: "also find the words in the contents of files, and show excerpts"}
+
 var matchClause = Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"},
 	Help: "instead of operators: every word (all), any of the words (or), or the words as one phrase (exact)"}
 
@@ -64,7 +67,7 @@ func desk() []Verb {
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
 				Help: "only messages with these words or phrases"},
 				matchClause,
-				postedBy, withTheirConversations, withTheirRooms, AllTexts, inHold, csv,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts, fileContents, inHold, csv,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
 				id("after", "continue after the hit with this offset, which is the last column"), size),

@@ -207,7 +207,7 @@ func messages() []Verb {
 				"and in earlier versions of messages. The audit log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
-				postedBy, withTheirConversations, withTheirRooms, AllTexts, inHold,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts, fileContents, inHold,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
 				matchClause,
@@ -217,7 +217,9 @@ func messages() []Verb {
 				"the audit log still records that there were messages, and can still be verified. " +
 				"Check your selection first: `parley message get` takes the same options, and\n" +
 				"--what-if lists the messages that would be removed or replaced. Check the result with --id: " +
-				"a later filter writes its words into the audit log again.",
+				"a later filter writes its words into the audit log again.\n" +
+				"--filter ignores the contents of files. Find such messages with " +
+				"`parley message find --file-contents`, and remove them by --id.",
 			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true,
 			Question: "Remove or replace " + Count + " of room %s, for good?",
 			Options: slices.Concat([]Option{{Name: "remove", Kind: Switch, Help: "remove the messages without a replacement text"},

@@ -4,8 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/front/filesearch"
+	"parley/internal/text/excerpt"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/files"
 	"parley/projections/history"
 )
 
@@ -13,12 +16,15 @@ import (
 type Search struct {
 	gate Gate
 	hits []Hit
+
+	files *filesearch.Search // may be nil
 }
 
 // Hit is a message that a search shows.
 type Hit struct {
 	Room event.RoomID
 	history.Message
+	Excerpts []excerpt.OfFile
 }
 
 // Incomplete is the error of a search that returns hits, but perhaps not all. Its text is what clients are told.
@@ -36,6 +42,16 @@ func (e *Incomplete) Error() string {
 
 // Search begins a search.
 func (g Gate) Search() *Search { return &Search{gate: g} }
+
+// SearchWithFiles begins a search whose hits have excerpts of the files with its words. files may be nil.
+func (g Gate) SearchWithFiles(files *filesearch.Search) *Search {
+	return &Search{gate: g, files: files}
+}
+
+// MaySearchFile reports whether a user's search may look into a file, which may be of another room than its message.
+func MaySearchFile(st *chat.State, file *files.File, user event.Principal) bool {
+	return Searchable(st, file.Room, user) && st.MayDownload(file.Room, user) == nil
+}
 
 // Searchable reports whether a user's search may find messages of a room.
 func Searchable(st *chat.State, room event.RoomID, user event.Principal) bool {
@@ -67,9 +83,9 @@ func (s *Search) Add(ctx context.Context, room event.RoomID, id uint64, keep fun
 		return err
 	}
 	if m := &list[0]; !m.Erased && m.Newest == 0 && !m.Replaces.Withdrawn && (keep == nil || keep(m)) {
-		s.hits = append(s.hits, Hit{room, *m})
+		s.hits = append(s.hits, Hit{room, *m, s.files.Excerpts(m.Links)})
 	}
-	return nil
+	return s.files.Err()
 }
 
 // Record records the question with the hits, and then passes them to done in the order in which they were added. The rules refuse the
@@ -88,7 +104,22 @@ func (s *Search) Record(ask chat.SearchMessages, done func(at event.Offset, hits
 		if !slices.Contains(rooms, h.Room) {
 			rooms = append(rooms, h.Room)
 		}
+		s.dropLostExcerpts(h)
+		for _, shown := range h.Excerpts {
+			file, _ := s.files.File(shown.File)
+			if !slices.Contains(ask.Excerpts, file.ID) {
+				ask.Excerpts = append(ask.Excerpts, file.ID)
+			}
+			if !slices.Contains(rooms, file.Room) { // so the rules check the right, and the room's readers are known
+				rooms = append(rooms, file.Room)
+			}
+		}
 	}
+	if err := s.files.Err(); err != nil {
+		done(0, nil, err)
+		return
+	}
+	ask.Contents = s.files != nil
 	if !g.pool.State().Uses(event.Format03) { // the older event needs a room
 		if ask.Shown, ask.Everywhere = nil, false; len(ask.Rooms) == 0 && len(rooms) == 0 {
 			done(0, nil, nil)
@@ -105,8 +136,19 @@ func (s *Search) Record(ask chat.SearchMessages, done func(at event.Offset, hits
 			return
 		}
 		st := g.pool.State()
+		for i := range s.hits {
+			s.dropLostExcerpts(&s.hits[i])
+		}
 		done(o.Offset, slices.DeleteFunc(s.hits, func(h Hit) bool {
 			return !Searchable(st, h.Room, g.who.By) || slices.ContainsFunc(o.Result.Refused, func(r chat.Refusal) bool { return r.Room == h.Room })
 		}), nil)
+	})
+}
+
+// dropLostExcerpts takes the excerpts from a hit whose files the user can no longer have.
+func (s *Search) dropLostExcerpts(h *Hit) {
+	h.Excerpts = slices.DeleteFunc(h.Excerpts, func(shown excerpt.OfFile) bool {
+		_, allowed := s.files.File(shown.File)
+		return !allowed
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"parley/internal/front/filesearch"
 	"parley/internal/text/compliancequery"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -23,6 +24,7 @@ type Selection struct {
 
 	Typed    *compliancequery.Query // in place of the text of Query; may be nil
 	searched *compliancequery.Query // as an alternative to that text; may be nil
+	InFiles  *filesearch.Search     // as an alternative to Typed; may be nil
 }
 
 // OnlyID returns the id to which the selection is limited, or 0 if it may have several messages.
@@ -234,7 +236,7 @@ func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, erro
 	withoutWords := Selection{Query: event.Query{From: sel.Query.From, To: sel.Query.To, Authors: sel.Query.Authors}}
 	means, scope := sel.Filter(s), withoutWords.Filter(s)
 	selects := func(m *StoredMessage, texts []string) bool {
-		return means.Means(m.By, m.At, texts...) && sel.Has(texts) ||
+		return means.Means(m.By, m.At, texts...) && (sel.Has(texts) || sel.InFiles.FindsAny(m.Links)) ||
 			sel.searched != nil && scope.Means(m.By, m.At) && sel.searched.Finds(texts...)
 	}
 	return func(yield func(StoredMessage, error) bool) {
@@ -243,7 +245,8 @@ func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, erro
 			if sel.Query.Text != "" || sel.Typed != nil {
 				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
 			}
-			if (err != nil || selects(&m, texts)) && !yield(m, err) {
+			isSelected := err == nil && selects(&m, texts)
+			if err = cmp.Or(err, sel.InFiles.Err()); (err != nil || isSelected) && !yield(m, err) {
 				return
 			}
 		}

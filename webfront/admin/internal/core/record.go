@@ -74,8 +74,13 @@ func (a *Server) RecordRead(r *http.Request, scope event.Disclosure) error {
 
 // RecordListed is RecordRead for an answer that is ready, and has no messages but those in shown.
 func (a *Server) RecordListed(r *http.Request, scope event.Disclosure, shown []event.Hit) error {
-	scope.Messages = len(shown) > 0
-	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown})
+	return a.RecordExcerpts(r, scope, shown, nil)
+}
+
+// RecordExcerpts is RecordListed for an answer that also has excerpts of some files.
+func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown []event.Hit, of []event.FileID) error {
+	scope.Messages, scope.Files = len(shown) > 0, scope.Files || len(of) > 0
+	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown, excerpts: of})
 }
 
 // RecordPolled is RecordRead for requests that monitoring repeats. If the answer has no texts, the same request about
@@ -92,6 +97,8 @@ type PendingRead struct {
 	hourly   bool         // it shares the record of the same request in this hour
 
 	Items *[]event.ReviewItem // the review items that the answer displays
+
+	excerpts []event.FileID // the files of which the answer has excerpts
 }
 
 // SubmitRead writes the record of a read. Most handlers call RecordRead.
@@ -111,6 +118,9 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 		origin.ID = event.CommandID{}
 	}
 	cmd := &chat.RecordRead{What: string(ask.Route.Right), Filter: question, Items: x.Items}
+	if len(x.excerpts) > 0 {
+		cmd.Excerpts = &x.excerpts
+	}
 	state := a.Pool.State()
 	if state.Uses(event.Format03) {
 		cmd.Purpose, cmd.Shown = why, x.Shown

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/front/filesearch"
 	"parley/internal/past/recipients"
 	"parley/internal/text/plain"
 	"parley/internal/views/threads"
@@ -57,8 +58,27 @@ func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
 	}
 }
 
-// UnsearchedHeader has the number of files into which a search did not look, with a plus sign if there may be more.
-const UnsearchedHeader = "Parley-Unsearched-Files"
+// FileContents is a parameter, because programs that were written for earlier releases expect the words in each hit.
+var FileContents = Param{Name: "file_contents", Kind: "boolean",
+	Doc: "also find messages and uploads by the contents of their files, and show excerpts"}
+
+// SearchFiles returns the search of the contents of files that a request asks for, or nil, and notes it in a scope.
+func SearchFiles(r *http.Request, d *desk.Desk, q event.Query, scope *event.Disclosure) (*filesearch.Search, error) {
+	if r.URL.Query().Get(FileContents.Name) != "true" {
+		return nil, nil
+	}
+	files, err := d.SearchFiles(r.Context(), q)
+	scope.InFiles = files != nil
+	return files, err
+}
+
+const (
+	// UnsearchedHeader has the number of files into which a search did not wholly look, with a plus sign if there may
+	// be more.
+	UnsearchedHeader = "Parley-Unsearched-Files"
+	// OutcomesHeader counts the files of a search with file_contents by outcome, as in read=5&scan=2.
+	OutcomesHeader = "Parley-File-Outcomes"
+)
 
 // WarnOfUnsearchedFiles tells into how many files a search for words did not look. Record the search first.
 func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk, q desk.Question,
@@ -67,9 +87,20 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	if q.Text == "" || q.After != 0 {
 		return nil
 	}
-	count, complete, err := d.UnsearchedFiles(r.Context(), q, byOthers, texts)
+	within, complete, err := d.FilesWithin(r.Context(), q, byOthers, texts)
 	if err != nil {
 		return err
+	}
+	count, why := len(within), "; a search reads only file names"
+	if q.InFiles != nil {
+		counts := filesearch.Counts{}
+		for _, file := range within {
+			counts[q.InFiles.Outcome(file.ID)]++
+		}
+		w.Header().Set(OutcomesHeader, counts.Encode())
+		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
+	} else if d.State.Uses(event.Format07) {
+		why = ". To search them, add --file-contents, or file_contents=true in the API"
 	}
 	number, files := strconv.Itoa(count), plain.Count(count, "file")
 	if !complete {
@@ -77,15 +108,22 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	}
 	w.Header().Set(UnsearchedHeader, number)
 	if count > 0 {
-		w.Header().Add(adminapi.WarningHeader, "left out: the contents of "+files+"; a search reads only file names")
+		w.Header().Add(adminapi.WarningHeader, "left out: the contents of "+files+why)
+	} else if !complete {
+		w.Header().Add(adminapi.WarningHeader, "left out: perhaps unreadable files, which are counted only in the "+
+			"newest messages with files. To count all, choose a shorter period")
 	}
-	return nil
+	return q.InFiles.Err()
 }
 
 // Desk returns the desk for one request, whose state is from before the request's record.
 func (a *Server) Desk() *desk.Desk {
-	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces,
+	d := &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces,
 		Index: a.Index, Search: a.Search, Names: &a.names, Spans: a.Spans}
+	if a.Files != nil {
+		d.Files = a.Files
+	}
+	return d
 }
 
 // ThreadIndex returns a function for desk.Desk.Threads, or nil. It waits for the index once, and only if it is called.

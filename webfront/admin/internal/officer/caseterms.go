@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/filesearch"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
@@ -18,6 +20,9 @@ import (
 type caseTerms struct {
 	query  *compliancequery.Query
 	unused []singleTerm // that no hit has had yet
+
+	inFiles  *filesearch.Search // may be nil
+	outcomes map[event.Link]event.FileOutcome
 }
 
 // singleTerm is one word or phrase of a query with operators.
@@ -43,7 +48,10 @@ func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter st
 	if query.Size() == 0 {
 		return nil, chat.Refuse(chat.CodeInvalid, "the filter has no word to find; add one with a letter or a digit")
 	}
-	terms := &caseTerms{query: query}
+	terms := &caseTerms{query: query, outcomes: map[event.Link]event.FileOutcome{}}
+	if terms.inFiles, err = desk.SearchFiles(r.Context(), search); err != nil {
+		return nil, err
+	}
 	if search.Match != event.MatchBoolean { // each hit has every word
 		return terms, nil
 	}
@@ -65,11 +73,38 @@ func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter st
 func (t *caseTerms) Finds(e *event.Envelope) bool {
 	m, _ := event.MessageOf(e)
 	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
-	if !t.query.Finds(texts...) {
-		return false
+	isHit := t.query.Finds(texts...)
+	if isHit {
+		t.noteUsed(texts...)
 	}
+	for _, link := range m.Links {
+		if link.Kind != event.LinkFile || t.inFiles == nil {
+			continue
+		}
+		file := filesearch.FileOf(link)
+		t.outcomes[link] = t.inFiles.Outcome(file)
+		if t.inFiles.Finds(file) {
+			isHit = true
+			if len(t.unused) > 0 {
+				t.noteUsed(t.inFiles.Text(file))
+			}
+		}
+	}
+	return isHit
+}
+
+func (t *caseTerms) noteUsed(texts ...string) {
 	t.unused = slices.DeleteFunc(t.unused, func(term singleTerm) bool { return term.query.Finds(texts...) })
-	return true
+}
+
+// Files implements adminapi.CaseTerms.
+func (t *caseTerms) Files() (adminapi.CaseFiles, error) {
+	counts := filesearch.Counts{}
+	for _, outcome := range t.outcomes {
+		counts[outcome]++
+	}
+	files := adminapi.CaseFiles{Searched: t.inFiles != nil, Unread: counts.Unsearched(), Reasons: counts.Reasons()}
+	return files, t.inFiles.Err()
 }
 
 // Unused implements adminapi.CaseTerms.

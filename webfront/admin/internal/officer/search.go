@@ -37,6 +37,7 @@ func (a *API) searchRoutes() []core.Route {
 			{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
 			{Name: "oldest_first", Kind: "boolean"},
 			id("after", "offset of the last hit of the page before"), size, core.AllTexts, core.SearchInHold,
+			core.FileContents,
 			{Name: "csv", Kind: "boolean", Doc: "answer with all hits, at most 10000, as a CSV file, " +
 				"whose cells no spreadsheet takes for formulas"},
 		},
@@ -98,6 +99,9 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	scope.Conversations = byOthers.Rooms()
+	if q.InFiles, err = core.SearchFiles(r, d, q.Query, &scope); err != nil {
+		return err
+	}
 	hits, err := d.FindMessages(r.Context(), q, byOthers, n)
 	if err != nil {
 		return err
@@ -130,7 +134,11 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 			shown = append(shown, event.Hit{Room: hit.Room, MessageID: hit.ID})
 		}
 	}
-	if err := a.RecordListed(r, scope, shown); err != nil {
+	excerpts, err := desk.AddExcerpts(r.Context(), hits.Page, q.InFiles)
+	if err != nil {
+		return err
+	}
+	if err := a.RecordExcerpts(r, scope, shown, excerpts); err != nil {
 		return err
 	}
 	core.AddWarnings(w, leftOut.Warnings("message")) // counts reveal something too, so they follow the record
@@ -142,7 +150,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
 	if asCSV {
-		return download.Table(w, "hits.csv", desk.HitRows(hits.Page))
+		return download.Table(w, "hits.csv", desk.HitRows(hits.Page, v.Get(core.FileContents.Name) == "true"))
 	}
 	if len(hits.Page) == n && hits.Total > n {
 		var last event.Offset

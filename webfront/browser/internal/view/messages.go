@@ -6,6 +6,7 @@ import (
 
 	"parley/internal/front/access/apart"
 	"parley/internal/text/asread"
+	"parley/internal/text/excerpt"
 	"parley/internal/text/filename"
 	"parley/internal/text/spans"
 	"parley/log/event"
@@ -115,4 +116,6 @@ type Hit struct {
 	Name    string       `json:"name"` // of the room
 	Message Message      `json:"message"`
 	Offset  event.Offset `json:"offset"` // of the version that was found
+	// Excerpts are from its files that have the words, if their contents were searched.
+	Excerpts []excerpt.OfFile `json:"excerpts,omitempty"`
 }

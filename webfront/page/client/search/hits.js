@@ -12,7 +12,9 @@ import { locales, say } from "../languages/words.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
- * @typedef {{room: string, name: string, message: Message}} Hit name: of the room; empty, it is not shown
+ * @typedef {{file: string, name: string, text: string}} Excerpt of a file that has the words of a search
+ * @typedef {{room: string, name: string, message: Message, excerpts?: Excerpt[]}} Hit name: of the room; empty, it is
+ *   not shown
  * @typedef {object} Look
  * @property {string} [words] are marked
  * @property {import("../server/api.js").Room} [room] gives the sign beside its name
@@ -45,7 +47,7 @@ export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
  * follows that link too.
  * @param {Hit} hit @param {Look} [look]
  */
-export function messageCard({ room: id, name, message: m }, look = {}) {
+export function messageCard({ room: id, name, message: m, excerpts = [] }, look = {}) {
   const { words = "", room, me } = look;
   const address = `#${id}/${m.id}`;
   const gone = m.erased || m.withdrawn;
@@ -72,6 +74,7 @@ export function messageCard({ room: id, name, message: m }, look = {}) {
     !gone && m.text && textView(m, { me, groups: !room?.no_group_mentions }),
     !gone && m.by_admin && el("small", { class: "replaced" }, say("An administrator has replaced this message.")),
     shared(files, toast),
+    ...excerpts.filter(({ file }) => files.some(({ id }) => id === file)).map(excerptView), // an edit can drop a file
   );
   markWords(content, words);
   if (content.querySelector(".folded :is(mark, .mention.me)")) {
@@ -88,6 +91,15 @@ export function messageCard({ room: id, name, message: m }, look = {}) {
   };
   return el("div", { class: "hit", onclick }, !gone && questionView(id, m), initials(m.by), link, content);
 }
+
+/** @param {Excerpt} found */
+const excerptView = ({ name, text }) =>
+  el(
+    "blockquote",
+    { class: "excerpt" },
+    el("small", { dir: "auto" }, name),
+    el("p", { dir: "auto" }, text),
+  );
 
 /** @param {Message} m is erased or withdrawn */
 export function whyGone(m) {

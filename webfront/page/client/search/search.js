@@ -125,6 +125,7 @@ export class Search {
       time_zone: new Intl.DateTimeFormat().resolvedOptions().timeZone ?? "",
       utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0),
       before: String(before),
+      file_contents: "true",
     });
     fill(this.#status, say("Searching…"));
     fill(this.#end);
@@ -140,9 +141,8 @@ export class Search {
       if (before) {
         this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
       } else {
-        const files = `${found.unsearched_files ?? 0}${found.more_unsearched ? "+" : ""}`;
         this.#unsearched.hidden = !found.unsearched_files;
-        fill(this.#unsearched, found.unsearched_files > 0 && say("Files whose contents were not searched: {0}", files));
+        fill(this.#unsearched, found.unsearched_files > 0 && unsearchedFiles(found));
       }
     } catch (e) {
       if (!before) {
@@ -231,6 +231,24 @@ export class Search {
       say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.")
     );
   }
+}
+
+/**
+ * unsearchedFiles says into how many files a search has not wholly looked, and why.
+ * @param {{unsearched_files: number, more_unsearched?: boolean, files?: Record<string, number>}} found
+ */
+function unsearchedFiles({ unsearched_files: count, more_unsearched: more, files = {} }) {
+  const reasons = [
+    files.partly_read && say("partly read: {0}", files.partly_read),
+    files.scan && say("pictures or scans: {0}", files.scan),
+    files.password && say("with a password: {0}", files.password),
+    files.other_type && say("of another type: {0}", files.other_type),
+    files.failed && say("could not be read: {0}", files.failed),
+    files.waiting && say("not read yet: {0}", files.waiting),
+    files.unavailable && say("not available: {0}", files.unavailable),
+  ].filter(Boolean);
+  const total = say("Files whose contents were not searched: {0}", `${count}${more ? "+" : ""}`);
+  return reasons.length > 0 ? `${total} (${reasons.join(" · ")})` : total;
 }
 
 /**

@@ -36,6 +36,8 @@ type RecordRead struct {
 	Disclosed *event.Disclosure // as in the event; since format 0.4
 
 	Items *[]event.ReviewItem // the review items that are displayed; since format 0.5
+
+	Excerpts *[]event.FileID // the files of which excerpts are shown; since format 0.7
 }
 
 func (m *RecordRead) Code(c *wire.Coder) {
@@ -56,6 +58,7 @@ func (m *RecordRead) Code(c *wire.Coder) {
 	wire.Optional(c, 15, &m.Items, func(items *[]event.ReviewItem, c *wire.Coder) {
 		wire.Subs(c, 1, items, (*event.ReviewItem).Code)
 	})
+	wire.Optional(c, 22, &m.Excerpts, func(files *[]event.FileID, c *wire.Coder) { wire.Strs(c, 1, files) })
 }
 
 // RecordRefusal records that a rule has stopped an administrator.
@@ -144,7 +147,10 @@ func (d Decider) RecordRead(c *RecordRead) (rules.Decision, error) {
 	if c.Items != nil {
 		shown.Items = *c.Items
 	}
-	if len(shown.Shown) > 0 || len(shown.Items) > 0 {
+	if c.Excerpts != nil {
+		shown.Excerpts = *c.Excerpts
+	}
+	if len(shown.Shown) > 0 || len(shown.Items) > 0 || len(shown.Excerpts) > 0 {
 		out.Events = append(out.Events, d.Draft("", &shown))
 	}
 	return out, nil

@@ -243,6 +243,8 @@ func (m *SearchMessages) Code(c *wire.Coder) {
 	c.Bool(6, &m.Everywhere)
 	c.Bool(7, &m.HasFile)
 	c.Bool(8, &m.Important)
+	c.Bool(9, &m.Contents)
+	wire.Strs(c, 10, &m.Excerpts)
 }
 
 func (m *Seen) code(c *wire.Coder) {

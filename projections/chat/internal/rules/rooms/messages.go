@@ -86,6 +86,9 @@ type SearchMessages struct {
 	Everywhere bool        `wire:"6"` // as in the event; Rooms may be empty then
 	HasFile    bool        `wire:"7"` // as in the event; it is recorded since format 0.5
 	Important  bool        `wire:"8"` // the same, since format 0.6
+
+	Contents bool           `wire:"9"`  // as in the event; since format 0.7
+	Excerpts []event.FileID `wire:"10"` // the same
 }
 
 // Post decides a message (rules R6 and R14).
@@ -401,5 +404,5 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 	}
 	return d.One(room, &event.MessageSearched{Endpoint: d.Endpoint, Rooms: shown, Query: c.Query, Limit: c.Limit, Found: found,
 		Shown: hits, Everywhere: c.Everywhere, HasFile: c.HasFile && d.State.Uses(event.Format05),
-		Important: c.Important && d.State.Uses(event.Format06)}, out)
+		Important: c.Important && d.State.Uses(event.Format06), Contents: c.Contents, Excerpts: c.Excerpts}, out)
 }

@@ -1,0 +1,153 @@
+package evidence
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/app/e2e/whole/internal/pooltest"
+	"parley/sipfront/siptest"
+	"parley/webfront/browser"
+)
+
+// uploadText stores a file of Alice, and returns its id and the file as a post has it.
+func (r *textRoom) uploadText(name, content string) (id, inPost string) {
+	stored := r.asAlice("POST %s/files/%s?name=%s&size=%d %s", r.path, rand.Text(), name, len(content), content)
+	id = string(pooltest.Decode[browser.Upload](r.t, stored).File.ID)
+	return id, fmt.Sprintf(`{"id":%q,"name":%q}`, id, name)
+}
+
+// fileWords returns which of the words of TestSearchesFindTheContentsOfFiles a text has.
+func fileWords(text string) string {
+	all := []string{"posted", "replaced", "hidden", "removed", "unposted"}
+	return strings.Join(slices.DeleteFunc(all, func(w string) bool { return !strings.Contains(text, "zq"+w) }), " ")
+}
+
+func TestSearchesFindTheContentsOfFiles(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	ids, messages := map[string]string{}, map[string]uint64{}
+	for _, fate := range []string{"posted", "replaced", "hidden", "removed", "unposted"} {
+		var inPost string
+		ids[fate], inPost = r.uploadText("note.txt", "A kick-back for\n<b>falcon</b> zq"+fate)
+		if fate != "unposted" {
+			messages[fate] = r.post(r.alice, "see the note", inPost)
+		}
+	}
+	_, unreadable := r.uploadText("old.doc", "\x00\x01\x02\x03 falcon \x00\x00")
+	r.post(r.alice, "an old one", unreadable)
+	const search = "GET /messages/page?all_texts=true&file_contents=true&filter=%s"
+	pooltest.Until(t, "the reading of the files", func() bool {
+		return r.officer.Must(search, "nowhere").Header.Get("Parley-File-Outcomes") == "other_type=1&read=5"
+	})
+	r.asAlice(`PUT %s/posts/%d {"key":"edit","text":"no file","files":[]}`, r.path, messages["replaced"])
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"hide":true}`, r.path, messages["hidden"])
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, messages["removed"])
+	r.pool.AwaitProjections()
+
+	t.Run("officers", func(t *testing.T) {
+		const kept, all = "posted replaced hidden", "posted replaced hidden unposted"
+		for query, want := range map[string]string{
+			"filter=falcon&all_texts=true": all, "filter=kickback": kept, "filter=/kick.b[a]ck/&all_texts=true": all,
+			"filter=" + url.QueryEscape("kickback NEAR/5 falcon NOT zqhidden"): "posted replaced",
+			"filter=falcon&user_uri=bob":                                       "", "filter=falcon&user_uri=bob&with_rooms=true": kept,
+			"filter=falcon&room=Lobby&all_texts=true": "",
+		} {
+			for _, route := range []string{"/messages", "/messages/page"} {
+				if got := r.officer.Must("GET %s?file_contents=true&%s", route, query); fileWords(got.Text) != want {
+					t.Errorf("%s with %s finds %q, want %q: %s", route, query, fileWords(got.Text), want, got.Text)
+				}
+				if got := r.officer.Must("GET %s?%s", route, query).Text; strings.Contains(got, "note") {
+					t.Errorf("%s with %s looks into files without being asked: %s", route, query, got)
+				}
+			}
+		}
+		if got := warningsOf(r.officer.Must(search, "falcon")); !strings.Contains(got, "1 file (other type: 1)") {
+			t.Errorf("the warnings are %q", got)
+		}
+		for _, command := range [][]string{{"search", "falcon"}, {"find", "--filter", "falcon"}, {"find", "--filter", "falcon", "--csv"}} {
+			got := r.pool.Run(slices.Concat([]string{"message"}, command, []string{"--file-contents"})...)
+			if !strings.Contains(got.Stdout, "A kick-back for <b>falcon</b> zqposted") {
+				t.Errorf("%q shows no excerpt: %v", command, got)
+			}
+		}
+	})
+
+	t.Run("users", func(t *testing.T) {
+		if got := r.as(r.bob, "GET /messages?text=falcon").Text; fileWords(got) != "" {
+			t.Errorf("a search looks into files without being asked: %s", got)
+		}
+		for _, typed := range []string{"falcon", "alcon"} {
+			got := r.as(r.bob, "GET /messages?file_contents=true&text=%s", typed)
+			found := pooltest.Decode[browser.Found](t, got)
+			counted := fmt.Sprint(found.Files, found.UnsearchedFiles) == "map[other_type:1 read:1] 1"
+			if fileWords(got.Text) != "posted" || len(found.Hits) != 1 || !counted {
+				t.Errorf("%s finds %s", typed, got.Text)
+			}
+		}
+	})
+
+	t.Run("who saw this", func(t *testing.T) {
+		r.officer.Must("GET /messages?file_contents=true&filter=zqposted&purpose=stream")
+		r.officer.Must(search+"&purpose=page", "zqunposted")
+		type reader struct {
+			By, Way, Purpose string
+			Perhaps          bool
+		}
+		bob, boss := pooltest.UserAddress("bob"), "admin:boss"
+		for _, c := range []struct {
+			fate string
+			row  reader
+			want bool
+		}{
+			{"posted", reader{bob, "excerpt", "", false}, true}, {"hidden", reader{bob, "excerpt", "", false}, false},
+			{"unposted", reader{boss, "excerpt", "page", false}, true},
+			{"posted", reader{boss, "excerpt", "page", false}, false},
+			{"posted", reader{boss, "excerpt", "stream", true}, true},
+			{"hidden", reader{boss, "excerpt", "stream", true}, false},
+		} {
+			readers := pooltest.Decode[[]reader](t, r.officer.Must("GET %s/readers?file=%s", r.path, ids[c.fate]))
+			if slices.Contains(readers, c.row) != c.want {
+				t.Errorf("the %s file has the readers %+v; want %+v: %t", c.fate, readers, c.row, c.want)
+			}
+		}
+	})
+
+	t.Run("exports and removals", func(t *testing.T) {
+		exported := r.officer.Must("GET /case/zip?filter=zqposted&around=0&format=csv")
+		if got := fileWords(pooltest.Decoded(t, exported.Text)); got != "posted" {
+			t.Errorf("an export by the word of a file has the files %q", got)
+		}
+		if got := pooltest.Decoded(t, exported.Text); !strings.Contains(got, "not wholly read, such as scans: 1.") {
+			t.Error("the export does not count the unreadable file")
+		}
+		refused := r.officer.Do("GET /case/zip?filter=nowhere&format=csv")
+		if refused.OK() || !strings.Contains(refused.Text, "other type: 1") {
+			t.Errorf("an export without hits does not name the unreadable file: %v", refused)
+		}
+		r.officer.Do(`POST %s/messages/remove {"filter":"falcon","remove":true}`, r.path)
+		if got := fileWords(r.officer.Must(search, "falcon").Text); !strings.HasPrefix(got, "posted") {
+			t.Errorf("a removal by filter has looked into files, and left %q", got)
+		}
+	})
+
+	// A message in another room links to the file. It finds the file only for those who may download it.
+	created := r.officer.Must(`POST /rooms {"name":"Other","category":"Texts","members":{"set":["alice","bob"]}}`)
+	other := pooltest.Decode[struct{ ID string }](t, created).ID
+	phone := r.pool.Device(r.pool.Nodes[0], siptest.Options{User: "alice"})
+	defer phone.Received.Close()
+	phone.OpenChat()
+	phone.Join(pooltest.RoomURI(other))
+	phone.Post(pooltest.RoomURI(other), `<a href="ma-filelink:`+ids["posted"]+`.txt">note.txt</a>`)
+	if got := r.as(r.bob, "GET /messages?file_contents=true&text=falcon&room=%s", other); fileWords(got.Text) == "" {
+		t.Errorf("the link from another room finds nothing: %s", got.Text)
+	}
+	r.officer.Must(`PATCH %s {"members":{"remove":["bob"]}}`, r.path)
+	got := r.as(r.bob, "GET /messages?file_contents=true&text=falcon")
+	if found := pooltest.Decode[browser.Found](t, got); len(found.Hits) > 0 || fmt.Sprint(found.Files) != "map[unavailable:1]" {
+		t.Errorf("somebody who has left the room learns of its files: %s", got.Text)
+	}
+}

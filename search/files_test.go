@@ -1,0 +1,125 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/testutil/diskscan"
+	"parley/internal/text/compliancequery"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/projectionstest"
+)
+
+// sharing is a log with files, each of which has a message.
+type sharing struct {
+	*projectionstest.Log
+	texts map[event.FileID]string
+	files []event.FileRef
+}
+
+func newSharing(t testing.TB, texts ...string) *sharing {
+	s := &sharing{Log: projectionstest.NewLog(t), texts: map[event.FileID]string{}}
+	for i, text := range texts {
+		file := event.FileID(fmt.Sprintf("00000000-0000-4000-8000-%012d", i))
+		post := say(event.RoomID(fmt.Sprint("r", i%2)), "sip:a@x", uint64(i+1), "see attached")
+		post.Event.(*event.Posted).Links = []event.Link{
+			{Kind: event.LinkFile, Name: "a.txt", URI: chat.FileURI("x", post.Room, file, "txt")}}
+		upload := s.Add(event.Draft{Meta: post.Meta, Event: &event.FileUploaded{File: file}})
+		s.Add(post, event.Draft{Meta: event.Meta{By: "node:n1"},
+			Event: &event.FileRead{File: file, Upload: upload, Outcome: event.FileComplete, Text: text}})
+		s.texts[file], s.files = text, append(s.files, event.FileRef{File: file, Offset: upload})
+	}
+	return s
+}
+
+func idsOf(hits []Hit) (ids []uint64) {
+	for _, hit := range hits {
+		ids = append(ids, hit.MessageID)
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+// The index narrows a search down to few files, and never loses one that has the words.
+func TestMessagesAreFoundByTheirFiles(t *testing.T) {
+	texts := []string{"a kick-back of 500 €", "Die Prüfung next year", "year next", "会議で賄賂の支払",
+		"kick\u200bback falcon", "SSN 123-45-6789", strings.Repeat("filler ", 140_000) + "falcon"}
+	for i := range 40 {
+		texts = append(texts, fmt.Sprint("minutes ", i))
+	}
+	l := newSharing(t, texts...)
+	s, ctx := start(t, t.TempDir(), l), context.Background()
+	projectionstest.Wait(t, s, l.Head().Offset)
+	for _, c := range []struct {
+		typed, byUsers, byOfficers string
+		rooms                      []event.RoomID
+	}{
+		{typed: "kickback", byUsers: "[5]", byOfficers: "[1 5]"},
+		{typed: "prufung", byUsers: "[2]", byOfficers: "[2]"},
+		{typed: `"next year"`, byUsers: "[2]", byOfficers: "[2]"},
+		{typed: "year NOT prufung", byUsers: "[3]", byOfficers: "[3]"},
+		{typed: "year", rooms: []event.RoomID{"r0"}, byUsers: "[3]", byOfficers: "[3]"},
+		{typed: "賄賂 OR falc", byUsers: "[4 5 7]", byOfficers: "[4 5 7]"},
+		{typed: "alcon", byUsers: "[]", byOfficers: "[5 7]"},
+		{typed: "falcon attached", byUsers: "[]", byOfficers: "[]"},
+	} {
+		q := MessageQuery{Text: c.typed, Match: Boolean, Parts: Beginnings, Rooms: c.rooms, AsOf: l.Head().Offset}
+		if hits, err := s.Messages(ctx, q, nil); err != nil || len(hits) > 0 {
+			t.Errorf("without files, %s finds %v, %v", c.typed, hits, err)
+		}
+		matcher, _ := NewMatcher(q)
+		asked := map[event.FileID]bool{}
+		q.SetFiles(func(id event.FileID) bool {
+			asked[id] = true
+			return matcher.MatchesText(l.texts[id])
+		})
+		if hits, err := s.Messages(ctx, q, nil); err != nil || fmt.Sprint(idsOf(hits)) != c.byUsers {
+			t.Errorf("for users, %s finds %v, %v; want %s", c.typed, idsOf(hits), err, c.byUsers)
+		}
+		compiled, err := compliancequery.Compile(event.Query{Text: c.typed, Match: event.MatchBoolean}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		q.SetCompliance(compiled)
+		q.SetFiles(func(id event.FileID) bool {
+			asked[id] = true
+			return compiled.Finds(l.texts[id])
+		})
+		for _, q.AsOf = range []event.Offset{q.AsOf, q.AsOf + catchUpEvents + 1} { // the second is not narrowed down
+			if len(asked) > 4 {
+				t.Errorf("%s reads %d files", c.typed, len(asked))
+			}
+			if hits, _, err := s.Audit(ctx, q, 100); err != nil || fmt.Sprint(idsOf(hits)) != c.byOfficers {
+				t.Errorf("for officers, %s finds %v, %v; want %s", c.typed, idsOf(hits), err, c.byOfficers)
+			}
+		}
+	}
+}
+
+func TestPurgeRemovesTheWordsOfRemovedFiles(t *testing.T) {
+	large := strings.Repeat("filler ", 140_000) // several of them end a batch early
+	l := newSharing(t, large+"zqgonex", large, large, large, large, large+"zqkeptx")
+	dir, ctx := t.TempDir(), context.Background()
+	s := start(t, dir, l)
+	projectionstest.Wait(t, s, l.Head().Offset)
+	removal := l.Add(event.Draft{Meta: event.Meta{By: "node:n1", Room: "r0"}, Event: &event.FilesRemoved{Files: l.files[:1]}})
+	if err := s.Purge(ctx, removal); err != nil {
+		t.Fatal(err)
+	}
+	for word, want := range map[string]int{"zqgonex": 0, "zqkeptx": 1, "filler": 5} {
+		files, narrowed, err := s.FilesThatMayMatch(ctx, MessageQuery{Text: word, AsOf: removal})
+		if err != nil || !narrowed || len(files) != want {
+			t.Errorf("%s may be in %v (narrowed: %t, %v), want %d files", word, files, narrowed, err, want)
+		}
+	}
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if on := diskscan.Find(t, dir, map[string]string{"zqgonex": "zqgonex", "zqkeptx": "zqkeptx"}); len(on["zqgonex"]) > 0 || len(on["zqkeptx"]) == 0 {
+		t.Errorf("the disk has %v, and should have only the kept word", on)
+	}
+}

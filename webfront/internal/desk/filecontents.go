@@ -1,0 +1,134 @@
+package desk
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"parley/internal/front/filesearch"
+	"parley/log/event"
+	"parley/projections/files"
+	"parley/search"
+)
+
+// SearchFiles returns the search for the words of a query in the contents of files. It returns nil if there are no
+// words, or if the pool cannot have read any file.
+func (d *Desk) SearchFiles(ctx context.Context, q event.Query) (*filesearch.Search, error) {
+	if d.Files == nil || !d.State.Uses(event.Format07) {
+		return nil, nil
+	}
+	withoutNames := *d
+	withoutNames.Names = nil // files mention nobody
+	compiled, err := withoutNames.Compile(ctx, q)
+	if err != nil || compiled.Size() == 0 {
+		return nil, err
+	}
+	query := filesearch.Query{Typed: q.Text, AsOf: d.State.Offset(),
+		Matches: func(text string) bool { return compiled.Finds(text) }}
+	if d.Search != nil {
+		inIndex := search.MessageQuery{AsOf: query.AsOf}
+		inIndex.SetCompliance(compiled)
+		candidates, narrowed, err := d.Search.FilesThatMayMatch(ctx, inIndex)
+		if err != nil && !errors.Is(err, search.ErrInvalidQuery) { // more words than the index takes
+			return nil, err
+		}
+		if narrowed {
+			query.MayMatch = func(id event.FileID) bool { return candidates[id] }
+		}
+	}
+	return filesearch.New(ctx, d.Files, d.Log, query)
+}
+
+// FoundBy reports whether the text is an upload with the words of a search, which may be nil.
+func (t *OtherText) FoundBy(in *filesearch.Search) bool {
+	return slices.ContainsFunc(t.Files, func(file SharedFile) bool { return in.Finds(file.ID) })
+}
+
+// AddExcerpts adds excerpts to the hits whose files have the words, and returns these files for the search's record.
+func AddExcerpts(ctx context.Context, hits []SearchHit, in *filesearch.Search) (shown []event.FileID, err error) {
+	for i := 0; i < len(hits) && in != nil; i++ {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		hit := &hits[i]
+		for _, file := range hit.Files {
+			hit.Excerpts = in.AppendExcerpt(hit.Excerpts, file.ID, file.Name)
+		}
+		for _, excerpt := range hit.Excerpts {
+			shown = append(shown, excerpt.File)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(shown))), in.Err()
+}
+
+// addExcerpts notes who caused an event, if it has shown excerpts of the subject's files.
+func (t *tally) addExcerpts(e *event.Envelope, shown []event.FileID, h how) error {
+	isSubject := func(id event.FileID) bool { return t.files[id] }
+	isSure := slices.ContainsFunc(shown, isSubject)
+	for i := 0; i < len(shown) && !isSure && t.wholeRoom() && t.Files != nil; i++ {
+		file, _, err := t.Files.Get(shown[i]) // it also knows the room of a removed file
+		if err != nil {
+			return err
+		}
+		isSure = file.Room == t.ID
+	}
+	if isSure || slices.ContainsFunc(shown, func(id event.FileID) bool { return t.possibleFiles[id] }) {
+		h.way, h.perhaps = Excerpt, !isSure
+		t.add(e.By, e.At, h)
+	}
+	return nil
+}
+
+// lookedIntoFiles notes an administrator whose search of the contents of files has shown excerpts of the subject's
+// files, or may have. A message in any room can link to a file, so the rooms of the search limit nothing.
+// mayHaveFound says that a search which lists no hits may have found the subject by a file.
+func (t *tally) lookedIntoFiles(ctx context.Context, e *event.Envelope, read *event.AdminRead, maybe how,
+) (mayHaveFound bool, err error) {
+	if read.Listed {
+		shown, err := t.listedBy(e)
+		if err != nil {
+			return false, err
+		}
+		return false, t.addExcerpts(e, shown.Excerpts, maybe)
+	}
+	scope := read.Scope()
+	for id := range t.files {
+		found, err := t.mayHaveFoundFile(ctx, &scope, id, e.Offset)
+		if err != nil {
+			return false, err
+		}
+		if found {
+			maybe.way = Excerpt
+			t.add(e.By, e.At, maybe)
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// mayHaveFoundFile reports whether the words of a search are in a text that a file had by then. If either is erased,
+// they may be.
+func (t *tally) mayHaveFoundFile(ctx context.Context, scope *event.Disclosure, id event.FileID, at event.Offset,
+) (bool, error) {
+	if t.Files == nil {
+		return false, nil
+	}
+	file, exists, err := t.Files.Get(id)
+	if err != nil || !hadText(&file, at) {
+		return false, err
+	}
+	if !exists || scope.Words == "" {
+		return true, nil
+	}
+	withoutIndex := *t.Desk
+	withoutIndex.Search = nil
+	in, err := withoutIndex.SearchFiles(ctx, event.Query{Text: scope.Words, Match: scope.Match})
+	if err != nil {
+		return false, err
+	}
+	return in.Finds(id), in.Err()
+}
+
+func hadText(file *files.File, at event.Offset) bool {
+	return file.Read != 0 && file.Read < at && (file.Removed == 0 || at < file.Removed)
+}
