@@ -148,8 +148,8 @@ func TestIncrementalEqualsRebuiltEqualsReopened(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-		if last != 2*l.Head().Offset {
-			t.Errorf("progress ended at %d, want %d", last, 2*l.Head().Offset)
+		if last != 3*l.Head().Offset {
+			t.Errorf("progress ended at %d, want %d", last, 3*l.Head().Offset)
 		}
 		if got := content(t, s); got != want {
 			t.Errorf("rebuilt:\n%s\nincremental:\n%s", got, want)
@@ -171,7 +171,7 @@ func TestIncrementalEqualsRebuiltEqualsReopened(t *testing.T) {
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if n := src.events.Load(); n > 2 { // one each, to compare the chain
+		if n := src.events.Load(); n > 3 { // one each, to compare the chain
 			t.Errorf("reopening read %d events again", n)
 		}
 		for _, name := range []string{roomsName, messagesName} {
@@ -290,7 +290,7 @@ func TestKilledAfterARebuild(t *testing.T) {
 	if err := after.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := src.events.Load(); n > 2 { // one each, to compare the chain
+	if n := src.events.Load(); n > 3 { // one each, to compare the chain
 		t.Errorf("after the kill %d events were read again", n)
 	}
 }

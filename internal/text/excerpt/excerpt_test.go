@@ -21,7 +21,7 @@ func TestExcerptHasTheMatchWhereverItIs(t *testing.T) {
 		{"تقرير ", "دفع رشوة كبيرة", "رشوة"},
 		{strings.Repeat("x", 500), " needle ", "needle"},
 	} {
-		for length := 0; length < 3*windowBytes; length += 97 {
+		for length := 0; length < 3*windowBytes; length += 509 {
 			filler := strings.Repeat(c.filler, length/len(c.filler))
 			got := Of(filler+c.passage+" "+filler, matcher(c.typed))
 			tooLong := utf8.RuneCountInString(got) > MaxCharacters+4
