@@ -106,7 +106,8 @@ func TestPurgeRemovesTheWordsOfRemovedFiles(t *testing.T) {
 	dir, ctx := t.TempDir(), context.Background()
 	s := start(t, dir, l)
 	projectionstest.Wait(t, s, l.Head().Offset)
-	removal := l.Add(event.Draft{Meta: event.Meta{By: "node:n1", Room: "r0"}, Event: &event.FilesRemoved{Files: l.files[:1]}})
+	first := &event.FilesRemoved{Files: l.files[:1]}
+	removal := l.Add(event.Draft{Meta: event.Meta{By: "node:n1", Room: "r0"}, Event: first})
 	if err := s.Purge(ctx, removal); err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +120,8 @@ func TestPurgeRemovesTheWordsOfRemovedFiles(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if on := diskscan.Find(t, dir, map[string]string{"zqgonex": "zqgonex", "zqkeptx": "zqkeptx"}); len(on["zqgonex"]) > 0 || len(on["zqkeptx"]) == 0 {
+	on := diskscan.Find(t, dir, map[string]string{"zqgonex": "zqgonex", "zqkeptx": "zqkeptx"})
+	if len(on["zqgonex"]) > 0 || len(on["zqkeptx"]) == 0 {
 		t.Errorf("the disk has %v, and should have only the kept word", on)
 	}
 }

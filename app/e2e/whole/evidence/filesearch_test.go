@@ -3,7 +3,6 @@ package evidence
 import (
 	"crypto/rand"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -52,9 +51,10 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 		const kept, all = "posted replaced hidden", "posted replaced hidden unposted"
 		for query, want := range map[string]string{
 			"filter=falcon&all_texts=true": all, "filter=kickback": kept, "filter=/kick.b[a]ck/&all_texts=true": all,
-			"filter=" + url.QueryEscape("kickback NEAR/5 falcon NOT zqhidden"): "posted replaced",
-			"filter=falcon&user_uri=bob":                                       "", "filter=falcon&user_uri=bob&with_rooms=true": kept,
-			"filter=falcon&room=Lobby&all_texts=true": "",
+			"filter=kickback+NEAR/5+falcon+NOT+zqhidden": "posted replaced",
+			"filter=falcon&user_uri=bob":                 "",
+			"filter=falcon&user_uri=bob&with_rooms=true": kept,
+			"filter=falcon&room=Lobby&all_texts=true":    "",
 		} {
 			for _, route := range []string{"/messages", "/messages/page"} {
 				if got := r.officer.Must("GET %s?file_contents=true&%s", route, query); fileWords(got.Text) != want {
@@ -68,8 +68,8 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 		if got := warningsOf(r.officer.Must(search, "falcon")); !strings.Contains(got, "1 file (other type: 1)") {
 			t.Errorf("the warnings are %q", got)
 		}
-		for _, command := range [][]string{{"search", "falcon"}, {"find", "--filter", "falcon"}, {"find", "--filter", "falcon", "--csv"}} {
-			got := r.pool.Run(slices.Concat([]string{"message"}, command, []string{"--file-contents"})...)
+		for _, command := range []string{"search falcon", "find --filter falcon", "find --filter falcon --csv"} {
+			got := r.pool.Run(strings.Fields("message " + command + " --file-contents")...)
 			if !strings.Contains(got.Stdout, "A kick-back for <b>falcon</b> zqposted") {
 				t.Errorf("%q shows no excerpt: %v", command, got)
 			}
@@ -147,7 +147,8 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	}
 	r.officer.Must(`PATCH %s {"members":{"remove":["bob"]}}`, r.path)
 	got := r.as(r.bob, "GET /messages?file_contents=true&text=falcon")
-	if found := pooltest.Decode[browser.Found](t, got); len(found.Hits) > 0 || fmt.Sprint(found.Files) != "map[unavailable:1]" {
+	found := pooltest.Decode[browser.Found](t, got)
+	if len(found.Hits) > 0 || fmt.Sprint(found.Files) != "map[unavailable:1]" {
 		t.Errorf("somebody who has left the room learns of its files: %s", got.Text)
 	}
 }

@@ -94,12 +94,7 @@ export function messageCard({ room: id, name, message: m, excerpts = [] }, look 
 
 /** @param {Excerpt} found */
 const excerptView = ({ name, text }) =>
-  el(
-    "blockquote",
-    { class: "excerpt" },
-    el("small", { dir: "auto" }, name),
-    el("p", { dir: "auto" }, text),
-  );
+  el("blockquote", { class: "excerpt" }, el("small", { dir: "auto" }, name), el("p", { dir: "auto" }, text));
 
 /** @param {Message} m is erased or withdrawn */
 export function whyGone(m) {
