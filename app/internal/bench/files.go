@@ -38,11 +38,6 @@ func filesBench(ctx context.Context, o *options, r *report) error {
 		if err := bots[i].signIn(ctx, userAddress(i), roomID(0)); err != nil {
 			return err
 		}
-		hangUp, err := bots[i].connect(ctx)
-		if err != nil {
-			return err
-		}
-		defer hangUp()
 	}
 	if err := measureNewDocuments(ctx, o, r, bots[0], nodes[0]); err != nil {
 		return err
@@ -59,7 +54,10 @@ func measureNewDocuments(ctx context.Context, o *options, r *report, b *bot, nod
 		if err != nil {
 			return err
 		}
-		ofMessage, err := timeUntilIndexed(ctx, node, func() error { _, err := b.post(ctx); return err })
+		ofMessage, err := timeUntilIndexed(ctx, node, func() error {
+			_, err := postFor(ctx, 0, []*bot{b}, nil, new(answers))
+			return err
+		})
 		if err != nil {
 			return err
 		}
@@ -153,6 +151,11 @@ func measureEarlierFiles(ctx context.Context, o *options, r *report, bots []*bot
 func p99OfChat(ctx context.Context, period time.Duration, bots []*bot) (time.Duration, error) {
 	got, end := new(answers), time.Now().Add(period)
 	err := together(len(bots), func(i int) error {
+		hangUp, err := bots[i].connect(ctx)
+		if err != nil {
+			return err
+		}
+		defer hangUp()
 		for time.Now().Before(end) {
 			began := time.Now()
 			c, err := bots[i].post(ctx)
@@ -171,6 +174,11 @@ func p99OfChat(ctx context.Context, period time.Duration, bots []*bot) (time.Dur
 
 // share uploads a PDF file, and posts it.
 func (b *bot) share(ctx context.Context, content string) error {
+	hangUp, err := b.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer hangUp()
 	header := func() string { return "Authorization: Bearer " + b.token + "\r\nIdempotency-Key: " + rand.Text() }
 	var upload struct{ File json.RawMessage }
 	if err := b.ask(ctx, "/files?name=report.pdf", header(), content, &upload); err != nil {
