@@ -36,6 +36,7 @@ const withoutMatches = "&without_policy_matches=true"
 
 func (r *textRoom) checkExports() {
 	for _, query := range []string{"format=jsonl", "format=csv&selected_only=true"} {
+		query += "&option=files%3Dfalse" // a file has the word of the text that was read from it
 		r.expectWords(query, r.provenExport(query), func(k *textkinds.Kind) bool {
 			return k.Exported != textkinds.NotExported
 		})
