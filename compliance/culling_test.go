@@ -172,7 +172,7 @@ func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 				t.Errorf("%s lists %v, not %v", name, got, f.listed)
 			}
 			want := []string{l.events[f.withheld[0]-1].At.String(), adaptertest.Bob.Address(),
-				adaptertest.Alice.Address(), `'=1+1, "advice" of counsel`, string(adaptertest.Lobby), "4",
+				adaptertest.Alice.Address(), `'=1+1, "advice" of counsel`, "Lobby", string(adaptertest.Lobby), "4",
 				fmt.Sprint(f.withheld[0])}
 			if got := rowsOf(t, dir, culling.FilePrivilegeLog); len(got) != 1 || !slices.Equal(got[0], want) {
 				t.Errorf("%s has the privilege log %q, not %q", name, got, want)
@@ -226,6 +226,42 @@ func TestCulledExportAccountsForEachMessage(t *testing.T) {
 	}
 }
 
+// The lists name a room of which nothing is produced, as it was called then, but no withheld room.
+func TestListsNameRooms(t *testing.T) {
+	f := newFalcon(t)
+	info := event.RoomInfo{Category: adaptertest.General, Type: event.RoomNormal, Privacy: event.PrivacyOpen,
+		Invitations: event.InvitationsInherit, Description: "canary description"}
+	postIn := func(room event.RoomID, command chat.Command) {
+		f.do("admin:root", command)
+		f.do(adaptertest.Bob, &chat.Join{Rooms: []event.RoomID{room}})
+		f.do(adaptertest.Bob, &chat.Post{Room: room, Text: "canary in " + info.Name})
+	}
+	const side, legal = "00000000-0000-4000-8000-0000000000a1", "00000000-0000-4000-8000-0000000000a2"
+	info.Name = "canary legal"
+	postIn(legal, &chat.CreateRoom{ID: legal, Info: info})
+	info.Name = "Side"
+	postIn(side, &chat.CreateRoom{ID: side, Info: info})
+	info.Name = "=Renamed"
+	postIn(side, &chat.ChangeRoom{ID: side, Info: info})
+	f.plan.Listed = culling.AllExcept(f.produced, f.Head())
+	l := f.ledger()
+	for _, kind := range caseKinds {
+		for _, selectedOnly := range []bool{false, true} {
+			dir, key := l.exportEither(t, kind, nil,
+				compliance.Asked{People: []string{"bob"}, Withhold: []string{legal}, SelectedOnly: selectedOnly})
+			verified(t, dir, key)
+			var names []string
+			for _, row := range rowsOf(t, dir, culling.FileListed) {
+				names = append(names, row[slices.Index(culling.Header(culling.FileListed), "room_name")])
+			}
+			leaks := bytes.Contains(received(t, dir), []byte("canary"))
+			if !slices.Equal(names, []string{"Lobby", "Lobby", "Side", "'=Renamed"}) || leaks {
+				t.Errorf("%s, selected only: %t: the rooms are %q. It leaks: %t", kind.Name, selectedOnly, names, leaks)
+			}
+		}
+	}
+}
+
 // withList returns a copy with another content of a list, and with its hash in proof.json.
 func (f *exporter) withList(name string, data []byte) *exporter {
 	return f.with(name, data).withProof(func(p *proof.Proof) { p.Case.CulledLists[name] = sha256.Sum256(data) })
@@ -273,6 +309,8 @@ func TestTamperingWithACulledExport(t *testing.T) {
 				name+": has more rows")
 			otherAuthor := bytes.Replace(x.dir[name].Data, []byte("bob@"), []byte("eve@"), 1)
 			expect("an author is altered", x.withList(name, otherAuthor).findings(), name+": has the row")
+			otherRoom := bytes.Replace(x.dir[name].Data, []byte(",Lobby,"), []byte(",Attic,"), 1)
+			expect("a room's name is altered", x.withList(name, otherRoom).findings(), name+": has the row")
 		}
 		expect("only the plan lists a message",
 			x.withProof(func(p *proof.Proof) { p.Case.Culling.Listed = fewer.Listed }).findings(), culling.FileListed)

@@ -139,7 +139,7 @@ func (c *comparison) addSealed(e *event.Head) {
 	}
 	if len(c.lists) > 0 {
 		rows := culling.Rows{Plan: plan, Guard: contents.Guard}
-		name, row := rows.Of(&e.Envelope, func() []event.Principal { return nil })
+		name, row := rows.Of(&e.Envelope, c.scene.Room(e.Room), func() []event.Principal { return nil })
 		c.expectRow(name, row, fate == culling.IsWithheld)
 	}
 }

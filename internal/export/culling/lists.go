@@ -23,9 +23,9 @@ const RecipientsColumn = 2
 // Header returns the first row of a list.
 func Header(file string) []string {
 	if file == FileListed {
-		return []string{"date", "author", "room", "message_id", "event"}
+		return []string{"date", "author", "room_name", "room", "message_id", "event"}
 	}
-	return []string{"date", "author", "recipients", "reason", "room", "message_id", "event"}
+	return []string{"date", "author", "recipients", "reason", "room_name", "room", "message_id", "event"}
 }
 
 // Rows makes the rows of the lists.
@@ -35,18 +35,19 @@ type Rows struct {
 	Guard func(string) string
 }
 
-// Of returns the list and the row for a sealed event. file is empty unless the event is a message. recipients is called
-// only for a withheld message.
-func (r Rows) Of(e *event.Envelope, recipients func() []event.Principal) (file string, row []string) {
+// Of returns the list and the row for a sealed event. file is empty unless the event is a message. roomName is the
+// name that its room had then. recipients is called only for a withheld message.
+func (r Rows) Of(e *event.Envelope, roomName string, recipients func() []event.Principal) (file string, row []string) {
 	message, isMessage := event.MessageOf(e)
 	if !isMessage {
 		return "", nil
 	}
 	date, author := message.At.String(), r.Guard(message.By.Address())
 	id, offset := strconv.FormatUint(message.ID, 10), strconv.FormatUint(uint64(e.Offset), 10)
+	place := []string{r.Guard(roomName), string(e.Room), id, offset}
 	reason := r.Plan.Reason(e.Offset)
 	if reason == "" {
-		return FileListed, []string{date, author, string(e.Room), id, offset}
+		return FileListed, append([]string{date, author}, place...)
 	}
 	var addresses []string
 	for _, person := range recipients() {
@@ -55,13 +56,14 @@ func (r Rows) Of(e *event.Envelope, recipients func() []event.Principal) (file s
 		}
 	}
 	to := r.Guard(strings.Join(addresses, "; "))
-	return FilePrivilegeLog, []string{date, author, to, r.Guard(lineEnds.Replace(reason)), string(e.Room), id, offset}
+	return FilePrivilegeLog, append([]string{date, author, to, r.Guard(lineEnds.Replace(reason))}, place...)
 }
 
 // lineEnds keeps a reason on one line, because programs read line ends within a cell in different ways.
 var lineEnds = strings.NewReplacer("\r\n", " ", "\r", " ", "\n", " ")
 
-// OfRoom returns the row of the privilege log for a room that is withheld as a whole.
+// OfRoom returns the row of the privilege log for a room that is withheld as a whole. Its name is withheld too.
 func (Rows) OfRoom(room event.RoomID, messages int) []string {
-	return []string{"", "", "", fmt.Sprintf("The whole room is withheld. Messages: %d", messages), string(room), "", ""}
+	reason := fmt.Sprintf("The whole room is withheld. Messages: %d", messages)
+	return []string{"", "", "", reason, "", string(room), "", ""}
 }

@@ -150,8 +150,9 @@ type writing struct {
 	linked  []event.Envelope // uploads that are not selected, of files that selected messages have
 	names   pageNames
 
-	lists      *listWriter                 // of a case with a plan
-	keepSealed func(*event.Envelope) error // unless nil, gets each event that the plan seals
+	lists *listWriter // of a case with a plan
+	// keepSealed gets each event that the plan seals, with the room that its row in a list names, or the zero Room.
+	keepSealed func(*event.Envelope, *chat.Room) error
 
 	mentioned mentioned.Names
 
@@ -404,6 +405,12 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	}
 	if err := w.entries.Flush(); err != nil {
 		return nil, err
+	}
+	w.keepSealed = func(_ *event.Envelope, room *chat.Room) error {
+		if room.ID != "" {
+			w.named[room.Revision] = true
+		}
+		return nil
 	}
 	purges := map[event.Offset]bool{} // that are selected with their labels
 	need, err := w.files(ctx, r.End, func(cut compliance.Cut, e *event.Envelope) error {

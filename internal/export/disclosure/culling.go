@@ -76,8 +76,8 @@ func (c *Case) newListWriter() (*listWriter, error) {
 }
 
 // add writes the row of a sealed event, if it has one. It is the present event of the cut.
-func (l *listWriter) add(cut compliance.Cut, e *event.Envelope) error {
-	name, row := l.rows.Of(e, func() []event.Principal {
+func (l *listWriter) add(cut compliance.Cut, e *event.Envelope, roomName string) error {
+	name, row := l.rows.Of(e, roomName, func() []event.Principal {
 		recipients := cut.Recipients(e)
 		return slices.Sorted(slices.Values(slices.Concat(recipients.Audience, recipients.Mentioned)))
 	})
@@ -94,10 +94,14 @@ func (w *writing) startLists() (err error) {
 	}
 	w.NoRecipients = w.NoRecipients && len(w.Plan.Withheld) == 0
 	w.OnSealed = func(cut compliance.Cut, e *event.Envelope) error {
-		if err := w.lists.add(cut, e); err != nil || w.keepSealed == nil {
+		var room chat.Room // only a message has a row
+		if _, isMessage := event.MessageOf(e); isMessage {
+			room, _ = cut.State().Room(e.Room)
+		}
+		if err := w.lists.add(cut, e, room.Info.Name); err != nil {
 			return err
 		}
-		return w.keepSealed(e)
+		return w.keepSealed(e, &room)
 	}
 	w.lists, err = w.newListWriter()
 	return err

@@ -33,7 +33,8 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		}
 		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
 	}
-	w.keepSealed = func(e *event.Envelope) error {
+	w.keepSealed = func(e *event.Envelope, room *chat.Room) error {
+		names.tellName(room, e.Offset)
 		s, err := w.stored(e.Offset)
 		if err != nil {
 			return err
@@ -133,6 +134,14 @@ type vouching struct {
 	settings *event.FeedInfo
 	people   map[event.Principal]proof.VouchedPerson // as the reader knows them, without Before
 	rooms    map[event.RoomID]proof.VouchedRoom
+}
+
+// tellName adds nothing but the name of a room, unless the reader has it already.
+func (v *vouching) tellName(room *chat.Room, before event.Offset) {
+	if v.rooms[room.ID].Name != room.Info.Name {
+		v.rooms[room.ID] = proof.VouchedRoom{Room: room.ID, Name: room.Info.Name}
+		v.Rooms = append(v.Rooms, proof.VouchedRoom{Room: room.ID, Name: room.Info.Name, Before: before})
+	}
 }
 
 // tell adds the names for the present event of a cut.

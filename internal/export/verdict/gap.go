@@ -34,7 +34,7 @@ const (
 	Erased         GapKind = "erased"
 	Retired        GapKind = "retired"
 	Withheld       GapKind = "withheld"
-	Listed         GapKind = "listed" // an export by terms has no text of the messages without a hit
+	Listed         GapKind = "listed" // an export by terms has no text of the messages that it lists
 	MissingFiles   GapKind = "missing_files"
 	RefusedMail    GapKind = "refused_mail"
 	NotCompared    GapKind = "not_compared"
@@ -55,7 +55,7 @@ var gapNames = map[GapKind]string{
 	Erased:         "erased texts",
 	Retired:        "older files released for deletion",
 	Withheld:       "withheld content",
-	Listed:         "messages without a hit",
+	Listed:         "messages that are only listed",
 	MissingFiles:   "missing attachments",
 	RefusedMail:    "undelivered mails",
 	NotCompared:    "unchecked contents",
