@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -171,9 +172,9 @@ func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 			if got := offsetsInList(t, dir, culling.FileListed); !slices.Equal(got, f.listed) {
 				t.Errorf("%s lists %v, not %v", name, got, f.listed)
 			}
-			want := []string{l.events[f.withheld[0]-1].At.String(), adaptertest.Bob.Address(),
+			want := []string{l.events[f.withheld[0]-1].At.UTC().Format(time.DateTime), adaptertest.Bob.Address(),
 				adaptertest.Alice.Address(), `'=1+1, "advice" of counsel`, "Lobby", string(adaptertest.Lobby), "4",
-				fmt.Sprint(f.withheld[0])}
+				"", fmt.Sprint(f.withheld[0])}
 			if got := rowsOf(t, dir, culling.FilePrivilegeLog); len(got) != 1 || !slices.Equal(got[0], want) {
 				t.Errorf("%s has the privilege log %q, not %q", name, got, want)
 			}

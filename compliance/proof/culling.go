@@ -76,7 +76,7 @@ func (c *comparison) openLists() (done func() error, err error) {
 		files = append(files, file)
 		c.lists[name] = csv.NewReader(bufio.NewReaderSize(file, 1<<16))
 		c.lists[name].ReuseRecord = true
-		c.expectRow(name, culling.Header(name), false)
+		c.expectRow(name, culling.FirstRow(name), false)
 	}
 	return done, nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"parley/log/event"
 )
@@ -20,12 +21,21 @@ var Files = []string{FileListed, FilePrivilegeLog}
 // RecipientsColumn is the index of the one column of the privilege log that a verifier cannot derive.
 const RecipientsColumn = 2
 
-// Header returns the first row of a list.
+var placeColumns = []string{"room_name", "room", "message_id", "version_of", "event"}
+
+// FirstRow is Header after a byte order mark, without which spreadsheets do not read UTF-8.
+func FirstRow(file string) []string {
+	row := Header(file)
+	row[0] = "\ufeff" + row[0]
+	return row
+}
+
+// Header returns the names of the columns of a list.
 func Header(file string) []string {
 	if file == FileListed {
-		return []string{"date", "author", "room_name", "room", "message_id", "event"}
+		return append([]string{"date_utc", "author"}, placeColumns...)
 	}
-	return []string{"date", "author", "recipients", "reason", "room_name", "room", "message_id", "event"}
+	return append([]string{"date_utc", "author", "recipients", "reason"}, placeColumns...)
 }
 
 // Rows makes the rows of the lists.
@@ -42,9 +52,13 @@ func (r Rows) Of(e *event.Envelope, roomName string, recipients func() []event.P
 	if !isMessage {
 		return "", nil
 	}
-	date, author := message.At.String(), r.Guard(message.By.Address())
+	date, author := message.At.UTC().Format(time.DateTime), r.Guard(message.By.Address())
 	id, offset := strconv.FormatUint(message.ID, 10), strconv.FormatUint(uint64(e.Offset), 10)
-	place := []string{r.Guard(roomName), string(e.Room), id, offset}
+	versionOf := ""
+	if message.Replaces.Any() {
+		versionOf = strconv.FormatUint(message.Replaces.Original(), 10)
+	}
+	place := []string{r.Guard(roomName), string(e.Room), id, versionOf, offset}
 	reason := r.Plan.Reason(e.Offset)
 	if reason == "" {
 		return FileListed, append([]string{date, author}, place...)
@@ -65,5 +79,5 @@ var lineEnds = strings.NewReplacer("\r\n", " ", "\r", " ", "\n", " ")
 // OfRoom returns the row of the privilege log for a room that is withheld as a whole. Its name is withheld too.
 func (Rows) OfRoom(room event.RoomID, messages int) []string {
 	reason := fmt.Sprintf("The whole room is withheld. Messages: %d", messages)
-	return []string{"", "", "", reason, "", string(room), "", ""}
+	return []string{"", "", "", reason, "", string(room), "", "", ""}
 }

@@ -68,7 +68,7 @@ func (c *Case) newListWriter() (*listWriter, error) {
 		l.files[name] = c.file(name)
 		l.out[name] = csv.NewWriter(l.files[name])
 		l.out[name].UseCRLF = true
-		if err := l.out[name].Write(culling.Header(name)); err != nil {
+		if err := l.out[name].Write(culling.FirstRow(name)); err != nil {
 			return nil, err
 		}
 	}

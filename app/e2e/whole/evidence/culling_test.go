@@ -66,7 +66,7 @@ func TestCulledExport(t *testing.T) {
 		}
 	}
 	checkContains(t, "the privilege log", pooltest.ZipContents(t, string(zipped), culling.FilePrivilegeLog),
-		"'=advice", "Quotes a withheld message: =advice", "Has a file of a withheld message: =advice")
+		"\ufeffdate_utc,", "'=advice", "Quotes the withheld message of event", "Has a file of the withheld message")
 
 	query := url.Values{"filter": {terms}, "around": {"1"}, "withhold_message": {withheld}}
 	count := pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?%s", query.Encode()))

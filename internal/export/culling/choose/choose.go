@@ -4,6 +4,7 @@ package choose
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -159,7 +160,7 @@ func (c *chooser) readWithheld() error {
 			r.reasons[version] = reasons[r.versions.first(version)]
 			e, err := c.log.Message(Ref{id, version})
 			if err == nil && e != nil {
-				err = c.withheld.add(e, r.reasons[version])
+				err = c.withheld.add(e, fmt.Sprintf("of event %d: %s", e.Offset, r.reasons[version]))
 			}
 			if err != nil {
 				return err

@@ -194,7 +194,7 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		if got := all.fates(result.Plan); got != want || (len(result.Quoting) == 1) != c.want {
 			t.Errorf("%+v after %+v: %s, want %s; quoting: %v", c.later, c.withheld, got, want, result.Quoting)
 		}
-		if reason := result.Plan.Reason(4); c.want && !strings.HasSuffix(reason, "withheld message: advice") {
+		if reason := result.Plan.Reason(4); c.want && !strings.HasSuffix(reason, "withheld message of event 1: advice") {
 			t.Errorf("%+v has the reason %q", c.later, reason)
 		}
 	}
@@ -205,7 +205,7 @@ func TestQuotationsOfQuotationsAreWithheld(t *testing.T) {
 		{text: "> the letter is void", room: "b"}, {text: "then we tear it up", edits: 2}, {text: "> we tear it up"},
 		{text: "> lunch at noon"}}
 	plan := all.plan(t, Request{Withhold: withhold(1)}).Plan
-	if got := all.fates(plan); got != "WWWWWP" || plan.Reason(3) != quotesWithheld+"advice" {
+	if got := all.fates(plan); got != "WWWWWP" || plan.Reason(3) != quotesWithheld+"of event 1: advice" {
 		t.Errorf("%s, want WWWWWP; the reason: %q", got, plan.Reason(3))
 	}
 }

@@ -24,10 +24,10 @@ const (
 // charactersPerWord is for scripts without spaces, such as Japanese, in which wordsOf takes each character for a word.
 const charactersPerWord = 3
 
-// What the reason of a message begins with if it is withheld because of another one.
+// What the reason of a message begins with if it is withheld because of another one, as in "of event 7: advice".
 const (
-	quotesWithheld  = "Quotes a withheld message: "
-	hasWithheldFile = "Has a file of a withheld message: "
+	quotesWithheld  = "Quotes the withheld message "
+	hasWithheldFile = "Has a file of the withheld message "
 )
 
 // passage is a text of a withheld message.
