@@ -1,9 +1,13 @@
 package pdf
 
 import (
+	"errors"
+	"strings"
+
 	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
+	"github.com/klippa-app/go-pdfium/responses"
 	"github.com/klippa-app/go-pdfium/structs"
 )
 
@@ -53,9 +57,15 @@ func (d *document) readAnnotation(page requests.Page, index int) error {
 	var text string
 	switch kind.Subtype {
 	case enums.FPDF_ANNOT_SUBTYPE_POPUP: // it shows the text of another annotation
+	case enums.FPDF_ANNOT_SUBTYPE_LINK:
+		if err = d.labelLinkTarget(opened.Annotation); err == nil {
+			text, err = d.entry(opened.Annotation, "Contents")
+		}
 	case enums.FPDF_ANNOT_SUBTYPE_WIDGET:
+		d.drawsAnnotations = true
 		text, err = d.fieldValue(opened.Annotation)
 	default:
+		d.drawsAnnotations = true
 		text, err = d.entry(opened.Annotation, "Contents")
 	}
 	if err != nil {
@@ -65,6 +75,32 @@ func (d *document) readAnnotation(page requests.Page, index int) error {
 	d.skipped = d.skipped || kind.Subtype == enums.FPDF_ANNOT_SUBTYPE_FILEATTACHMENT
 	_, err = d.library.FPDFPage_CloseAnnot(&requests.FPDFPage_CloseAnnot{Annotation: opened.Annotation})
 	return err
+}
+
+// readAppearances adds the words that annotations draw, such as those of a stamp or a button. They need not be the
+// annotation's contents. PDFium finds them only after merging the annotations into the page, in memory.
+func (d *document) readAppearances(page requests.Page, alreadyRead string) error {
+	merged, err := d.library.FPDFPage_Flatten(&requests.FPDFPage_Flatten{Page: page})
+	if err != nil || merged.Result == responses.FPDFPage_FlattenResultNothingToDo {
+		return err
+	}
+	if merged.Result == responses.FPDFPage_FlattenResultFail {
+		return errors.New("cannot merge the annotations into the page")
+	}
+	text, err := d.pageText(page)
+	if err != nil {
+		return err
+	}
+	known := map[string]bool{}
+	for line := range strings.Lines(alreadyRead) {
+		known[strings.TrimSpace(line)] = true
+	}
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); !known[line] {
+			d.addLine(line)
+		}
+	}
+	return nil
 }
 
 // fieldValue returns what was entered into a form field. A widget may inherit it from a field of the form, or have it

@@ -22,6 +22,12 @@ type document struct {
 	full     bool // there is more text than maxText
 	pictures bool // a page shows something that is not text, and little else
 	skipped  bool // a page is damaged, or the file has an attachment or an XFA form
+
+	labels     []string
+	labelled   map[string]bool
+	labelBytes int
+
+	drawsAnnotations bool // the current page has annotations other than links
 }
 
 func (d *document) read() error {
@@ -34,6 +40,10 @@ func (d *document) read() error {
 		return err
 	}
 	d.skipped = attachments.AttachmentCount > 0 || form.FormType == enums.FPDF_FORMTYPE_XFA_FULL
+	d.labelProperties()
+	if err := d.labelBookmarks(); err != nil {
+		d.skipped = true
+	}
 	if form.FormType == enums.FPDF_FORMTYPE_NONE {
 		return d.readPages()
 	}
@@ -74,6 +84,11 @@ func (d *document) addLine(text string) {
 }
 
 func (d *document) result() filetext.Result {
+	if countLettersAndDigits(d.text.String()) > 0 || !d.pictures && !d.skipped { // a scan with a title stays a scan
+		for _, label := range d.labels {
+			d.addLine(label)
+		}
+	}
 	text := d.text.String()
 	switch {
 	case !d.full && !d.skipped && !d.pictures:

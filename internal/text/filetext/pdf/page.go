@@ -16,14 +16,19 @@ func (d *document) readPage(page requests.Page) error {
 	if err != nil {
 		return err
 	}
+	start := d.text.Len()
 	d.addLine(text)
+	d.drawsAnnotations = false
 	if err := d.readAnnotations(page); err != nil {
 		return err
 	}
 	if !d.pictures {
 		d.pictures, err = d.isPicture(page, countLettersAndDigits(text))
 	}
-	return err
+	if err != nil || !d.drawsAnnotations || d.full {
+		return err
+	}
+	return d.readAppearances(page, d.text.String()[start:])
 }
 
 func (d *document) pageText(page requests.Page) (string, error) {

@@ -97,7 +97,7 @@ func LibraryVersions() string {
 	return strings.Join(versions, "-")
 }
 
-// Read is a filetext.PDFReader. It reads pages, comments and form fields.
+// Read is a filetext.PDFReader. It reads pages, comments, form fields, bookmarks, link targets and properties.
 func (r *Reader) Read(content []byte, maxText int) filetext.Result {
 	opened, err := r.library.OpenDocument(&requests.OpenDocument{
 		FileReader:     bytes.NewReader(content), // so that PDFium needs no copy
@@ -109,7 +109,7 @@ func (r *Reader) Read(content []byte, maxText int) filetext.Result {
 	if err != nil {
 		return filetext.Result{Outcome: filetext.Failed}
 	}
-	d := &document{library: r.library, handle: opened.Document, maxText: maxText}
+	d := &document{library: r.library, handle: opened.Document, maxText: maxText, labelled: map[string]bool{}}
 	readErr := d.read()
 	_, closeErr := r.library.FPDF_CloseDocument(&requests.FPDF_CloseDocument{Document: d.handle})
 	if readErr != nil || closeErr != nil {
