@@ -41,6 +41,6 @@ type UploadScreening struct {
 	Matches FileMatches       `wire:"4"`
 
 	Name string `wire:"5"` // of the file, for the record of a blocked upload
-	// Unstored says that the sender expects a refusal, and has not stored the content. The leader accepts no such upload.
+	// Unstored says that the sender expects a refusal, and has not stored the content. The leader never accepts it.
 	Unstored bool `wire:"6"`
 }

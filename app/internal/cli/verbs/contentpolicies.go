@@ -30,7 +30,8 @@ func contentPolicies() []Verb {
 		{Name: "exact-case", Kind: Flag, Help: "match words and phrases only in their own case, as for tickers"},
 		{Name: "files", Kind: Flag, Help: "also check the contents of uploaded files"},
 		{Name: "unreadable", Value: "ACTION", Values: []string{"allow", "flag", "block"},
-			Help: "with --files: what happens to a file that cannot be read completely, such as a picture (default allow)"},
+			Help: "with --files: what happens to a file that cannot be read completely, " +
+				"such as a picture (default allow)"},
 		{Name: "user", Kind: Words, Value: "PEOPLE",
 			Help: "check only these people, separated by commas: addresses, group:NAME or domain:NAME; \"\" for all"},
 		{Name: "category", Kind: Words, Value: "CATEGORIES",

@@ -371,8 +371,8 @@ var limits = []string{
 func (r *Report) limitLines() []string {
 	lines := slices.Clone(limits)
 	if r.checksFiles() {
-		lines[0] = "That words were matched correctly, or that files were read and counted correctly: it has no texts " +
-			"and no terms."
+		lines[0] = "That words were matched correctly, or that files were read and counted correctly: " +
+			"it has no texts and no terms."
 	}
 	if r.QueuesFiles {
 		lines = append(lines, "That the pool marked every message with a file, or that a reviewer opened it.")

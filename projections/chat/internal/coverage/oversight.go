@@ -84,8 +84,8 @@ func weakerOptions(was, is *event.ContentPolicyInfo) (ways []string) {
 	case was.Files && !is.Files:
 		ways = append(ways, "files no longer read")
 	case event.PolicyAction(is.Unreadable).Strength() < event.PolicyAction(was.Unreadable).Strength():
-		ways = append(ways,
-			fmt.Sprintf("%s instead of %s for unreadable files", cmp.Or(is.Unreadable, event.UnreadableAllow), was.Unreadable))
+		ways = append(ways, fmt.Sprintf("%s instead of %s for unreadable files",
+			cmp.Or(is.Unreadable, event.UnreadableAllow), was.Unreadable))
 	}
 	return ways
 }

@@ -27,8 +27,8 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 			return out, nil
 		}
 		outcome = screening.Outcome
-		read, err := rooms.Decider(d).FileReadDraft(&event.FileRead{File: out.Result.File, ForRoom: c.Room, Uploader: d.By,
-			Reader: screening.Reader, Outcome: outcome, Text: screening.Text})
+		read, err := rooms.Decider(d).FileReadDraft(&event.FileRead{File: out.Result.File, ForRoom: c.Room,
+			Uploader: d.By, Reader: screening.Reader, Outcome: outcome, Text: screening.Text})
 		if err != nil {
 			return rules.Decision{}, err
 		}
