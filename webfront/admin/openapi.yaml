@@ -499,6 +499,10 @@ components:
           type: integer
         doubt:
           type: string
+        files:
+          additionalProperties:
+            type: integer
+          type: object
         hint:
           type: string
         hits:
@@ -581,6 +585,10 @@ components:
       type: object
     BotAPIHit:
       properties:
+        excerpts:
+          items:
+            $ref: '#/components/schemas/BotAPIOfFile'
+          type: array
         message:
           $ref: '#/components/schemas/BotAPIMessage'
         name:
@@ -686,6 +694,16 @@ components:
           description: the reply is shown only in its thread
           type: boolean
         title:
+          type: string
+      type: object
+    BotAPIOfFile:
+      properties:
+        file:
+          type: string
+        name:
+          type: string
+        text:
+          description: one line of plain text from the contents of the file
           type: string
       type: object
     BotAPIOutlinedReply:
@@ -2746,6 +2764,11 @@ components:
           type: boolean
         erased:
           type: boolean
+        excerpts:
+          description: 'with file_contents: of its files that have the words'
+          items:
+            $ref: '#/components/schemas/OfFile'
+          type: array
         hidden:
           description: an administrator has hidden it from users
           type: boolean
@@ -4172,6 +4195,16 @@ components:
         why:
           type: string
       type: object
+    OfFile:
+      properties:
+        file:
+          type: string
+        name:
+          type: string
+        text:
+          description: one line of plain text from the contents of the file
+          type: string
+      type: object
     OtherWriter:
       properties:
         seen:
@@ -4568,7 +4601,7 @@ components:
           description: credential and address; with the way feed or account, what gave access
           type: string
         way:
-          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console'
+          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console'
           type: string
       type: object
     RefusedMessage:
@@ -5427,6 +5460,11 @@ components:
         earlier_version:
           description: its author has edited or deleted it since
           type: boolean
+        excerpts:
+          description: 'with file_contents: of its files that have the words'
+          items:
+            $ref: '#/components/schemas/OfFile'
+          type: array
         files:
           items:
             $ref: '#/components/schemas/SharedFile'
@@ -12043,6 +12081,11 @@ paths:
           name: hold
           schema:
             type: string
+        - description: also find messages and uploads by the contents of their files, and show excerpts
+          in: query
+          name: file_contents
+          schema:
+            type: boolean
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -12145,6 +12188,11 @@ paths:
           name: hold
           schema:
             type: string
+        - description: also find messages and uploads by the contents of their files, and show excerpts
+          in: query
+          name: file_contents
+          schema:
+            type: boolean
         - description: answer with all hits, at most 10000, as a CSV file, whose cells no spreadsheet takes for formulas
           in: query
           name: csv

@@ -1024,6 +1024,10 @@ schemas:
         type: integer
       doubt:
         type: string
+      files:
+        additionalProperties:
+          type: integer
+        type: object
       hint:
         type: string
       hits:
@@ -1106,6 +1110,10 @@ schemas:
     type: object
   BotAPIHit:
     properties:
+      excerpts:
+        items:
+          $ref: '#/components/schemas/BotAPIOfFile'
+        type: array
       message:
         $ref: '#/components/schemas/BotAPIMessage'
       name:
@@ -1211,6 +1219,16 @@ schemas:
         description: the reply is shown only in its thread
         type: boolean
       title:
+        type: string
+    type: object
+  BotAPIOfFile:
+    properties:
+      file:
+        type: string
+      name:
+        type: string
+      text:
+        description: one line of plain text from the contents of the file
         type: string
     type: object
   BotAPIOutlinedReply:
