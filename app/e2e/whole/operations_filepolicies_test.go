@@ -13,6 +13,7 @@ const (
 
 	fileIsNotFlagged  = "a policy does not flag a file with its term"
 	blockedFileIsKept = "a blocked upload is in a data directory"
+	searchMissesFile  = "the compliance search misses a file that a policy has flagged"
 )
 
 // uploadUnderPolicy uploads a file with a term while a policy flags that term, and another one while it blocks it.
@@ -50,5 +51,7 @@ func (w *world) checkFileIsFlagged(id string) {
 	}
 	if !has("/log/events?kind=content_matched") {
 		w.report(filePolicyOracle, fileIsNotFlagged, "%s", id)
+	} else if !has("/messages/page?file_contents=true&filter=" + policyTerm) {
+		w.report(filePolicyOracle, searchMissesFile, "%s", id)
 	}
 }
