@@ -173,7 +173,7 @@ func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 				t.Errorf("%s lists %v, not %v", name, got, f.listed)
 			}
 			want := []string{l.events[f.withheld[0]-1].At.UTC().Format(time.DateTime), adaptertest.Bob.Address(),
-				adaptertest.Alice.Address(), `'=1+1, "advice" of counsel`, "Lobby", string(adaptertest.Lobby), "4",
+				adaptertest.Alice.Address(), `'=1+1, "advice" of counsel`, "Foyer", string(adaptertest.Lobby), "4",
 				"", fmt.Sprint(f.withheld[0])}
 			if got := rowsOf(t, dir, culling.FilePrivilegeLog); len(got) != 1 || !slices.Equal(got[0], want) {
 				t.Errorf("%s has the privilege log %q, not %q", name, got, want)
@@ -256,7 +256,7 @@ func TestListsNameRooms(t *testing.T) {
 				names = append(names, row[slices.Index(culling.Header(culling.FileListed), "room_name")])
 			}
 			leaks := bytes.Contains(received(t, dir), []byte("canary"))
-			if !slices.Equal(names, []string{"Lobby", "Lobby", "Side", "'=Renamed"}) || leaks {
+			if !slices.Equal(names, []string{"Lobby", "Foyer", "Side", "'=Renamed"}) || leaks {
 				t.Errorf("%s, selected only: %t: the rooms are %q. It leaks: %t", kind.Name, selectedOnly, names, leaks)
 			}
 		}
@@ -310,7 +310,7 @@ func TestTamperingWithACulledExport(t *testing.T) {
 				name+": has more rows")
 			otherAuthor := bytes.Replace(x.dir[name].Data, []byte("bob@"), []byte("eve@"), 1)
 			expect("an author is altered", x.withList(name, otherAuthor).findings(), name+": has the row")
-			otherRoom := bytes.Replace(x.dir[name].Data, []byte(",Lobby,"), []byte(",Attic,"), 1)
+			otherRoom := bytes.Replace(x.dir[name].Data, []byte(",Foyer,"), []byte(",Attic,"), 1)
 			expect("a room's name is altered", x.withList(name, otherRoom).findings(), name+": has the row")
 		}
 		expect("only the plan lists a message",

@@ -150,6 +150,9 @@ func TestRetentionErasesTheDeclaredKindsOfText(t *testing.T) {
 	p.eraseLeftovers()
 	after := p.storedKindsOfText()
 	for _, kind := range textkinds.All() {
+		if kind == textkinds.FileContents { // a node's job erases them with the file; package evidence tests that
+			continue
+		}
 		if erased := before[kind] && !after[kind]; erased != kind.Erased.Has(textkinds.ByRetention) {
 			t.Errorf("%s are stored before a purge: %t, and after it: %t", kind.Name, before[kind], after[kind])
 		}

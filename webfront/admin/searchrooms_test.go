@@ -88,9 +88,9 @@ func TestSearchWithRoomsLeavesOutTopics(t *testing.T) {
 func TestSearchCountsWhatItLeavesOut(t *testing.T) {
 	f, team := receivingAlice(t)
 	for query, hits := range map[string]string{
-		"filter=deal&user_uri=alice":                         "3 hits",
-		"filter=deal&user_uri=alice&with_conversations=true": "2 hits",
-		"filter=lunch&user_uri=alice&room=Team":              "1 hit",
+		"filter=deal&user_uri=alice":                         "3 messages",
+		"filter=deal&user_uri=alice&with_conversations=true": "2 messages",
+		"filter=lunch&user_uri=alice&room=Team":              "1 message",
 		"filter=deal&user_uri=alice&with_rooms=true":         "",
 		"filter=answered&user_uri=alice":                     "",
 		"filter=deal":                                        "",
