@@ -184,6 +184,28 @@ func TestHTML(t *testing.T) {
 	})
 }
 
+func TestXMLThatBeginsLikeHTML(t *testing.T) {
+	const declaration, table = `<?xml version="1.0"?>`, `<table><row id="kickback"/>a</table>`
+	const asComment = "\n?xml version=\"1.0\"?" // HTML takes the declaration for one
+	check(t, []example{
+		{"declared", "", declaration + table, Complete, "a\n" + declaration + table + asComment},
+		{"named", "xml", table, Complete, "a\n" + table},
+		{"only tags", "xml", `<a b="c"><img/></a>`, Complete, `<a b="c"><img/></a>`},
+		{"XHTML", "", declaration + `<html lang="en">a</html>`, Complete, "a" + asComment},
+	})
+}
+
+func TestEscapesOfJSON(t *testing.T) {
+	for source, words := range map[string]string{
+		`{"a":"line\nkickback"}`:            "line\nkickback",
+		`["J\u00fcrgen \ud83d\ude00", "b"]`: "Jürgen 😀",
+		`5" log {"a":"\"b\"\tc\\"}`:         "\"b\"\tc\\",
+	} {
+		check(t, []example{{source, "json", source, Complete, source + "\n" + words}})
+	}
+	check(t, []example{{"path", "txt", `"C:\new\deals" \`, Complete, `"C:\new\deals" \`}})
+}
+
 func TestWordsSplitAcrossLines(t *testing.T) {
 	const pdf = "%PDF-1.7\n"
 	check(t, []example{

@@ -95,7 +95,12 @@ func (r *reading) textFile(content *io.SectionReader, head []byte, extension str
 		r.walk(content, &officePart{flow: flow{reading: r}, book: &workbook{}})
 	case root == "svg", htmlStarts[strings.ToLower(root)], htmlExtensions[extension]:
 		source, _ := r.load(content, content.Size(), maxMarkup)
-		r.html(r.decode(source, declaredCharset(head)))
+		markup := r.decode(source, declaredCharset(head))
+		r.html(markup)
+		if isXMLData(root, markup, extension) {
+			r.plain(html.UnescapeString(markup), "")
+			return
+		}
 	case root != "":
 		source, _ := r.load(content, content.Size(), maxPlain)
 		r.plain(html.UnescapeString(r.decode(source, declaredCharset(head))), "")
@@ -105,6 +110,12 @@ func (r *reading) textFile(content *io.SectionReader, head []byte, extension str
 		return
 	}
 	r.alsoAsPlain(content, extension)
+}
+
+// isXMLData reports whether markup that begins like a page may be data, of which every name and attribute counts.
+func isXMLData(root, markup, extension string) bool {
+	isDeclared := strings.HasPrefix(strings.TrimLeft(markup, byteOrderMark+" \t\r\n"), "<?xml")
+	return extension == "xml" || isDeclared && root != "html" && root != "svg"
 }
 
 // alsoAsPlain adds the source of markup or a mail, if the name of the file makes people open it in a text editor.
@@ -127,6 +138,7 @@ func (r *reading) plain(source, extension string) {
 	source = terminalCode.ReplaceAllString(strings.TrimPrefix(source, byteOrderMark), "")
 	r.text.line(withTabsBetweenCells(source, extension))
 	r.labelSplitWords(source)
+	r.labelEscapedStrings(source)
 }
 
 func (r *reading) rtfFile(content *io.SectionReader) {
