@@ -105,7 +105,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
-	core.AddWarnings(w, leftOut.Warnings("message"))
+	core.AddWarnings(w, leftOut.Warnings("hit"))
 	if len(l.byOthers) > 0 {
 		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.byOthers.Rooms()); err != nil {
 			return err

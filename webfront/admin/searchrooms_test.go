@@ -88,9 +88,9 @@ func TestSearchWithRoomsLeavesOutTopics(t *testing.T) {
 func TestSearchCountsWhatItLeavesOut(t *testing.T) {
 	f, team := receivingAlice(t)
 	for query, hits := range map[string]string{
-		"filter=deal&user_uri=alice":                         "3 messages",
-		"filter=deal&user_uri=alice&with_conversations=true": "2 messages",
-		"filter=lunch&user_uri=alice&room=Team":              "1 message",
+		"filter=deal&user_uri=alice":                         "3 hits",
+		"filter=deal&user_uri=alice&with_conversations=true": "2 hits",
+		"filter=lunch&user_uri=alice&room=Team":              "1 hit",
 		"filter=deal&user_uri=alice&with_rooms=true":         "",
 		"filter=answered&user_uri=alice":                     "",
 		"filter=deal":                                        "",
@@ -104,6 +104,25 @@ func TestSearchCountsWhatItLeavesOut(t *testing.T) {
 			if hits != "" && !slices.Contains(scope.Conversations, team) {
 				t.Errorf("%s%s counts in a room that its record lacks: %+v", route, query, scope)
 			}
+		}
+	}
+	if got := f.warnings("GET", "/messages/page?user_uri=alice&room=Team", ""); !strings.Contains(got, " 3 messages ") {
+		t.Errorf("a search without words warns %q", got)
+	}
+}
+
+func TestActivityCountsDirectConversationsApartFromRooms(t *testing.T) {
+	f, _ := receivingAlice(t)
+	for query, counts := range map[string]string{
+		"with_rooms=true":           "1 direct conversation and 1 room",
+		"with_rooms=true&room=Team": "1 room",
+		"with_conversations=true":   "1 direct conversation",
+	} {
+		want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter=answered&user_uri=alice&"+query, "")
+		f.pool.Indexed(t)
+		newest := want[[]desk.Deed](f, 200, "GET", "/activity?about=looks", "")[0]
+		if !strings.HasSuffix(newest.What, "about alice, including any messages of others in "+counts) {
+			t.Errorf("%s: %q, want %s", query, newest.What, counts)
 		}
 	}
 }

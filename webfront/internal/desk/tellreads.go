@@ -92,7 +92,7 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		what += ", about " + t.people(scope.People, e.At)
 	}
 	if len(scope.Conversations) > 0 {
-		what += ", with what others wrote in " + plain.Count(len(scope.Conversations), "conversation")
+		what += ", including any messages of others in " + t.countRooms(scope.Conversations)
 	}
 	isExport := (scope.Messages || scope.Files) && read.What != string(roles.MessageRead)
 	switch {
@@ -103,6 +103,25 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		return what + ", in " + rooms, err
 	}
 	return what, nil
+}
+
+// countRooms counts direct conversations and other rooms apart. A record has all rooms in which its read has looked,
+// whereas the verdict on an export counts only those in which it found something.
+func (t *teller) countRooms(rooms []event.RoomID) string {
+	direct := 0
+	for _, id := range rooms {
+		if room, _ := t.State.Room(id); room.Info.Direct != 0 {
+			direct++
+		}
+	}
+	var counts []string
+	if direct > 0 {
+		counts = append(counts, plain.Count(direct, "direct conversation"))
+	}
+	if others := len(rooms) - direct; others > 0 {
+		counts = append(counts, plain.Count(others, "room"))
+	}
+	return strings.Join(counts, " and ")
 }
 
 // people names each of the people who had some addresses once, up to a time.

@@ -14,8 +14,8 @@ import (
 // RareTerms are terms for an eDiscovery export. They find only the messages with RareWord.
 const RareTerms = RareWord + ` OR "side letter" OR (wire NEAR/5 offshore)`
 
-// TimeExport downloads an eDiscovery export of the whole pool as the console does, and returns the seconds that it took.
-// Empty terms export all messages.
+// TimeExport downloads an eDiscovery export of the whole pool as the console does, and returns how many seconds that
+// took. Empty terms export all messages.
 func TimeExport(ctx context.Context, api *apiclient.Client, terms string) (float64, error) {
 	query := url.Values{"version": {strconv.Itoa(adminapi.CaseVersion07)}}
 	if terms != "" {

@@ -141,7 +141,11 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordExcerpts(r, scope, shown, excerpts); err != nil {
 		return err
 	}
-	core.AddWarnings(w, leftOut.Warnings("message")) // counts reveal something too, so they follow the record
+	found := "hit"
+	if q.Text == "" {
+		found = "message"
+	}
+	core.AddWarnings(w, leftOut.Warnings(found)) // counts reveal something too, so they follow the record
 	if !withOthers {
 		core.WarnOfOtherTexts(w, len(others))
 	}
