@@ -22,17 +22,23 @@ type chain struct {
 
 func (c *chain) seal(t testing.TB, texts ...string) []byte {
 	t.Helper()
-	c.at++
-	b := event.Batch{Base: c.base + 1, At: c.at, Prev: c.prev}
+	var drafts []event.Draft
 	for i, text := range texts {
-		b.Events = append(b.Events, event.Draft{Meta: event.Meta{By: "sip:alice@contoso.test", Node: "n1"},
+		drafts = append(drafts, event.Draft{Meta: event.Meta{By: "sip:alice@contoso.test", Node: "n1"},
 			Event: &event.Posted{MessageID: uint64(c.base) + uint64(i) + 1, Text: text}})
 	}
+	return c.sealDrafts(t, drafts...)
+}
+
+func (c *chain) sealDrafts(t testing.TB, drafts ...event.Draft) []byte {
+	t.Helper()
+	c.at++
+	b := event.Batch{Base: c.base + 1, At: c.at, Prev: c.prev, Events: drafts}
 	data, last, err := b.Seal()
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.base += event.Offset(len(texts))
+	c.base += event.Offset(len(drafts))
 	c.prev = last
 	return data
 }

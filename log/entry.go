@@ -58,7 +58,17 @@ func newEntry(a *event.Auditor, i event.Index, head, bodies []byte) (*entry, err
 }
 
 func sizeOf(envelopes []event.Envelope, stored int) int {
-	return envelopeSize*len(envelopes) + 3*stored
+	return envelopeSize*len(envelopes) + max(3*stored, fileTextIn(envelopes)) // a file's text may compress far better
+}
+
+// fileTextIn returns the bytes of the texts that were read from files.
+func fileTextIn(envelopes []event.Envelope) (bytes int) {
+	for i := range envelopes {
+		if read, ok := envelopes[i].Event.(*event.FileRead); ok {
+			bytes += len(read.Text)
+		}
+	}
+	return bytes
 }
 
 // readBack is newEntry for data that this node has sealed and read back. It returns nil if it did not, or if the data

@@ -39,9 +39,13 @@ func (l *Log) wait(ctx context.Context, o event.Offset, stop <-chan struct{}) er
 	}
 }
 
+// maxRunFileText bounds the memory of a read: a run ends once it has this many bytes of the texts of files.
+// Other texts are short enough for the number of events to do that.
+const maxRunFileText = 4 << 20
+
 // Read returns committed events from an offset on (0 means the first), in order, at most maxEvents. With maxEvents < 1
 // it returns the rest of the entry with the first one. It never waits: if the log does not have the offset yet, it
-// returns none.
+// returns none. A run with long texts of files (event.FileRead) ends early, so only an empty one is the end of the log.
 //
 // Envelopes and their events are shared with other readers; do not change them.
 func (l *Log) Read(from event.Offset, maxEvents int) (out []event.Envelope, err error) {
@@ -90,12 +94,14 @@ func (l *Log) read(out []event.Envelope, from event.Offset, maxEvents int) (_ []
 	out = append(slices.Grow(out, int(min(uint64(maxEvents), uint64(head.Offset-from)+1, 1<<13))), run...)
 	s := sequelAfter(l, e, head)
 	defer func() { err = errors.Join(err, s.close()) }()
-	for len(out) < maxEvents && s.at.Offset < head.Offset {
+	fileText := fileTextIn(run)
+	for len(out) < maxEvents && s.at.Offset < head.Offset && fileText < maxRunFileText {
 		if e, err = s.next(); err != nil {
 			return nil, fmt.Errorf("cannot read event %d: %w", s.at.Offset+1, err)
 		}
 		out = append(out, e.envelopes[:min(len(e.envelopes), maxEvents-len(out))]...)
 		size += e.size
+		fileText += fileTextIn(e.envelopes)
 	}
 	if shared && len(out) == maxEvents {
 		out = slices.Clip(out)

@@ -3,6 +3,7 @@ package log
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -105,5 +106,39 @@ func TestReadRuns(t *testing.T) {
 	}
 	if run, err := l.Read(1, 1000); !errors.Is(err, event.ErrCorrupt) || run != nil {
 		t.Errorf("with an entry of another log: %d events, %v", len(run), err)
+	}
+}
+
+// Texts of files can be a thousand times longer than what is stored of them.
+func TestRunsAndTheCacheHoldFewTextsOfFiles(t *testing.T) {
+	const files, cacheBytes = 14, 6 * event.MaxFileText
+	l, err := Open("/log", Options{FS: vfs.NewMem(), EntryBytes: cacheBytes})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close() //nolint:errcheck // in memory
+	var c chain
+	var records []Record
+	for i := range files {
+		read := &event.FileRead{Outcome: event.FileComplete, Text: strings.Repeat("0", event.MaxFileText)}
+		data := c.sealDrafts(t, event.Draft{Meta: event.Meta{By: "node:n1", Node: "n1"}, Event: read})
+		records = append(records, Record{Index: event.Index(i + 1), Term: 1, Type: typeCommand, Data: data})
+	}
+	if err := l.Append(records); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := l.Commit(l.LastIndex()); err != nil {
+		t.Fatal(err)
+	}
+	for from := 1; from <= files; from++ {
+		want := min(maxRunFileText/event.MaxFileText, files-from+1)
+		shared, err := l.Read(event.Offset(from), 1000)
+		own, ownErr := l.ReadInto(nil, event.Offset(from), 1000)
+		if err := errors.Join(err, ownErr); err != nil || len(shared) != want || len(own) != want {
+			t.Fatalf("the runs from %d have %d and %d events, want %d: %v", from, len(shared), len(own), want, err)
+		}
+	}
+	if cached := l.entries.byAge.Len(); cached*event.MaxFileText > cacheBytes {
+		t.Errorf("a cache of %d bytes has %d texts", cacheBytes, cached)
 	}
 }

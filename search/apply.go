@@ -84,13 +84,6 @@ func (i *index) apply(run []event.Envelope) (err error) {
 			return &projections.FoldError{Offset: e.Offset, Kind: e.Kind(), Err: err}
 		}
 		changed = changed || c
-		if most := i.kind.maxBatchBytes; most > 0 && batch.TotalDocsSize() > most {
-			upToHere := projections.Checkpoint{Offset: e.Offset, Chain: e.Chain, Version: i.kind.version}
-			if err := i.write(batch, upToHere); err != nil {
-				return err
-			}
-			batch, changed = i.b.NewBatch(), false
-		}
 	}
 	last := run[len(run)-1]
 	cp := projections.Checkpoint{Offset: last.Offset, Chain: last.Chain, Version: i.kind.version}

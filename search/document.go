@@ -187,7 +187,6 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside
 type field struct {
 	terms index_api.TokenFrequencies
 	row   []byte
-	size  int // of a text that the row does not have
 }
 
 func (f *field) addTerms(folded string) {
@@ -211,7 +210,7 @@ func (f *field) ArrayPositions() []uint64                             { return n
 func (f *field) Analyze()                                             {}
 func (f *field) Value() []byte                                        { return f.row }
 func (f *field) NumPlainTextBytes() uint64                            { return uint64(len(f.row)) }
-func (f *field) Size() int                                            { return len(f.row) + f.size }
+func (f *field) Size() int                                            { return len(f.row) }
 func (f *field) EncodedFieldType() byte                               { return 't' }
 func (f *field) AnalyzedLength() int                                  { return len(f.terms) }
 func (f *field) AnalyzedTokenFrequencies() index_api.TokenFrequencies { return f.terms }

@@ -18,18 +18,16 @@ import (
 
 // The index of files has a document with the terms of each file's text, under the id of the file. It is apart from the
 // index of messages, so that long texts slow down neither the indexing of messages nor the searches that ignore files.
-// It has no texts and only narrows a search down: the caller decides by the text in the log.
+// It has no texts and only narrows a search down: the caller decides by the text in the log. A batch has few
+// texts, because the log ends a run after some megabytes of them.
 const (
 	filesName    = "files"
 	filesVersion = 1
-
-	// maxBatchBytes bounds the memory for the terms of a batch of files.
-	maxBatchBytes = 4 << 20
 )
 
 func filesKind() kind {
 	return kind{
-		name: filesName, version: filesVersion, fold: foldFile, maxBatchBytes: maxBatchBytes,
+		name: filesName, version: filesVersion, fold: foldFile,
 		mapping: func() (mapping.IndexMapping, error) { return newMapping(nil) },
 	}
 }
@@ -51,7 +49,7 @@ func foldFile(b *bleve.Batch, e event.Envelope) (bool, error) {
 
 func fileDocument(read *event.FileRead) *document.Document {
 	folded := words.FoldText(read.Text)
-	f := &field{terms: index_api.TokenFrequencies{}, size: len(folded)}
+	f := &field{terms: index_api.TokenFrequencies{}}
 	f.addTerms(folded)
 	f.addKeys(read.Text, folded)
 	f.addJoinedTerms(folded)

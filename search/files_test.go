@@ -101,7 +101,7 @@ func TestMessagesAreFoundByTheirFiles(t *testing.T) {
 }
 
 func TestPurgeRemovesTheWordsOfRemovedFiles(t *testing.T) {
-	large := strings.Repeat("filler ", 140_000) // several of them end a batch early
+	large := strings.Repeat("filler ", 140_000) // several of them end a run of the log
 	l := newSharing(t, large+"zqgonex", large, large, large, large, large+"zqkeptx")
 	dir, ctx := t.TempDir(), context.Background()
 	s := start(t, dir, l)

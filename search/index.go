@@ -74,8 +74,6 @@ type kind struct {
 	removed func(in *segment, e event.Envelope, gone func(event.Offset)) error
 	// aside indexes a message for auditors only.
 	aside func(b *bleve.Batch, o event.Offset) error
-	// maxBatchBytes is the size at which a batch is written before the end of its run. 0: there is no limit.
-	maxBatchBytes uint64
 }
 
 // index is a Bleve index as a projections.Sink.

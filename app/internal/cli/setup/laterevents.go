@@ -66,12 +66,17 @@ func inSeconds(t event.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // lastEvents returns up to count events from the end of a stopped node's log, even if the error says it is damaged.
 func lastEvents(dataDir string, count int) (events []event.Envelope, err error) {
-	err = stopped.With([]string{dataDir}, func(l *log.Log, extent stopped.Extent) (err error) {
+	err = stopped.With([]string{dataDir}, func(l *log.Log, extent stopped.Extent) error {
 		extent.TakeAll()
-		if extent.Last > 0 {
-			events, err = l.Read(extent.Last-min(extent.Last, event.Offset(count))+1, count)
+		for next := extent.Last - min(extent.Last, event.Offset(count)) + 1; next <= extent.Last; {
+			run, err := l.Read(next, int(extent.Last-next)+1)
+			if err != nil || len(run) == 0 {
+				events = nil // they are not the last ones
+				return err
+			}
+			events, next = append(events, run...), next+event.Offset(len(run))
 		}
-		return err
+		return nil
 	})
 	return events, err
 }
