@@ -256,7 +256,7 @@ func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *c
 		return shown, err
 	}
 	found := FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}
-	return withExcerpts(found, l.own.InFiles.Excerpts(m.Links)), cmp.Or(err, l.own.InFiles.Err())
+	return withExcerpts(found, l.own.InFiles.Excerpts(ctx, m.Links)), cmp.Or(err, l.own.InFiles.Err())
 }
 
 func withExcerpts(m FoundMessage, excerpts []excerpt.OfFile) FoundMessage {

@@ -152,10 +152,13 @@ func (s *Search) AppendExcerpt(list []excerpt.OfFile, id event.FileID, name stri
 	return append(list, excerpt.OfFile{File: id, Name: name, Text: s.excerpts[id]})
 }
 
-// Excerpts returns the excerpts of those files of a message that have the words.
-func (s *Search) Excerpts(links []event.Link) (list []excerpt.OfFile) {
+// Excerpts returns the excerpts of those files of a message that have the words. A message can have a hundred
+// long files, so once ctx has ended, only those count that are known to have the words.
+func (s *Search) Excerpts(ctx context.Context, links []event.Link) (list []excerpt.OfFile) {
 	for _, link := range links {
-		list = s.AppendExcerpt(list, FileOf(link), link.Name)
+		if id := FileOf(link); s != nil && (ctx.Err() == nil || s.found[id]) {
+			list = s.AppendExcerpt(list, id, link.Name)
+		}
 	}
 	return list
 }

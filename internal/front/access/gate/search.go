@@ -83,7 +83,7 @@ func (s *Search) Add(ctx context.Context, room event.RoomID, id uint64, keep fun
 		return err
 	}
 	if m := &list[0]; !m.Erased && m.Newest == 0 && !m.Replaces.Withdrawn && (keep == nil || keep(m)) {
-		s.hits = append(s.hits, Hit{room, *m, s.files.Excerpts(m.Links)})
+		s.hits = append(s.hits, Hit{room, *m, s.files.Excerpts(ctx, m.Links)})
 	}
 	return s.files.Err()
 }
