@@ -13,11 +13,12 @@ import (
 // are noted by its MessagesShown.
 func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.AdminRead) error {
 	scope := read.Scope()
-	if !scope.Covers(t.ID) && !scope.InFiles {
+	mayHaveExcerpts := scope.InFiles && scope.Files
+	if !scope.Covers(t.ID) && !mayHaveExcerpts {
 		return nil
 	}
 	maybe := how{way: Looked, perhaps: true, purpose: read.Purpose, erased: e.Erased, via: credentialOf(read)}
-	if scope.InFiles {
+	if mayHaveExcerpts {
 		mayHaveFound, err := t.lookedIntoFiles(ctx, e, read, maybe)
 		if err != nil || !scope.Covers(t.ID) {
 			return err

@@ -108,14 +108,15 @@ func TestRemovalErasesSearchesThatQuoteAFile(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newTextRoom(t, 1)
-	id := r.post(r.alice, "see this", r.uploadAndAwaitReading("the falcon invoice, account 998877, for the kestrel"))
+	id := r.post(r.alice, "see this", r.uploadAndAwaitReading("the falcon invoice, no. 998877, for kestrel and owl"))
 	r.pool.AwaitProjections()
 	r.as(r.bob, "GET /messages?text=998877")
 	r.as(r.bob, "GET /messages?text=falcon&file_contents=true")
 	r.officer.Must("GET /messages/page?filter=kestrel&file_contents=true")
+	r.officer.Must("GET /case/zip?filter=owl&format=csv")
 	r.as(r.bob, "GET /messages?text=invoice") // it was not about files, and quotes nothing
 	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
-	for _, word := range []string{"998877", "falcon", "kestrel"} {
+	for _, word := range []string{"998877", "falcon", "kestrel", "owl"} {
 		r.wantKept(word, 0)
 	}
 	r.wantKept("invoice", 1)

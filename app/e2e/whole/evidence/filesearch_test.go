@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/log/event"
 	"parley/sipfront/siptest"
 	"parley/webfront/browser"
 )
@@ -124,6 +125,12 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 		if got := pooltest.Decoded(t, exported.Text); !strings.Contains(got, "not wholly read, such as scans: 1.") {
 			t.Error("the export does not count the unreadable file")
 		}
+		r.officer.Must("GET /case/zip?filter=zqposted&format=csv&purpose=export")
+		type reader struct{ Way, Purpose string }
+		readers := pooltest.Decode[[]reader](t, r.officer.Must("GET %s/readers?file=%s", r.path, ids["posted"]))
+		if slices.Contains(readers, reader{"excerpt", "export"}) {
+			t.Errorf("an export has no excerpts, but the readers are %+v", readers)
+		}
 		refused := r.officer.Do("GET /case/zip?filter=nowhere&format=csv")
 		if refused.OK() || !strings.Contains(refused.Text, "other type: 1") {
 			t.Errorf("an export without hits does not name the unreadable file: %v", refused)
@@ -150,5 +157,30 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	found := pooltest.Decode[browser.Found](t, got)
 	if len(found.Hits) > 0 || fmt.Sprint(found.Files) != "map[unavailable:1]" {
 		t.Errorf("somebody who has left the room learns of its files: %s", got.Text)
+	}
+}
+
+// The record of `message search` lists no hits, so the pool searches again to learn which holds cover it.
+func TestHoldKeepsTheWordsOfASearchThatFoundOnlyAFile(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	r.post(r.alice, "see this", r.uploadAndAwaitReading("the falcon invoice"))
+	r.officer.Must(`PUT /holds/Matter {"rooms":["Desk"]}`)
+	for _, inFiles := range []bool{false, true} {
+		r.officer.Must("GET /messages?filter=falcon&file_contents=%t", inFiles)
+		var search event.Offset
+		pooltest.Until(t, "the record of the search", func() bool {
+			for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
+				read, ok := e.Event.(*event.AdminRead)
+				if ok && read.Scope().Words == "falcon" && read.Scope().InFiles == inFiles {
+					search = e.Offset
+				}
+			}
+			return search != 0
+		})
+		got := r.officer.Do(`POST /searches/erase?reason=private {"offset":%d}`, search)
+		if got.OK() == inFiles || strings.Contains(got.Text, "a legal hold covers") != inFiles {
+			t.Errorf("with file_contents=%t, the erasure of the search answers %v", inFiles, got)
+		}
 	}
 }

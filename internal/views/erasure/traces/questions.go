@@ -161,8 +161,9 @@ type Quotes struct {
 	occasion    textkinds.Erasure     // decides which kinds of notes go
 }
 
-// Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
-type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
+// Hits returns the rooms in which a query finds a message from before an offset, with inFiles also by the contents of
+// its files. It may leave out those that keep nothing.
+type Hits func(ctx context.Context, query event.Query, inFiles bool, before event.Offset) ([]event.RoomID, error)
 
 // Kept counts the searches that keep their words because of a legal hold or a minimum retention.
 type Kept struct{ Held, Young int }
@@ -326,7 +327,7 @@ func (f *Finder) protection(holds *holdings, hits Hits,
 			return nil, err
 		}
 		if unlisted {
-			more, err := hits(ctx, asked.query(), o)
+			more, err := hits(ctx, asked.query(), asked.inFiles, o)
 			if err != nil {
 				return nil, err
 			}

@@ -235,7 +235,9 @@ func (x *caseExport) begin(w http.ResponseWriter) error {
 // recordRequest records an export with terms or withheld messages, which can still be refused for these. The record
 // has the terms, and says that no message was shown.
 func (x *caseExport) recordRequest() error {
-	err := x.api.RecordRead(x.request, *x.query.Limits)
+	scope := *x.query.Limits
+	scope.InFiles = x.query.Filter != "" // so that the removal of a file finds the terms
+	err := x.api.RecordRead(x.request, scope)
 	x.requested = core.InspectionOf(x.request).Offset()
 	return err
 }
