@@ -69,6 +69,8 @@ type Report struct {
 	looksRestored  bool // a selection of such a release has the trace of a restore
 
 	vouchesForErasures bool // a selection says who erased its messages
+
+	kindsNewIn07 []string // see KindsNewIn07
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

@@ -74,3 +74,17 @@ func (v *verifier) tooOld(where string, err error) {
 	v.report.Findings, v.report.TooOld = nil, true
 	v.find(where, "%v", err)
 }
+
+// noteVersion notes an event that every verifier must know in full, with those of its parts that the proof has.
+func (r *Report) noteVersion(e *event.Head) {
+	if event.Since(e.Event) != event.Format07 {
+		return
+	}
+	if i, isNoted := slices.BinarySearch(r.kindsNewIn07, e.Kind().String()); !isNoted {
+		r.kindsNewIn07 = slices.Insert(r.kindsNewIn07, i, e.Kind().String())
+	}
+}
+
+// KindsNewIn07 returns the kinds of the events for which verifiers before version 0.7 say that they are too old,
+// because the kind or one of its fields is new.
+func (r *Report) KindsNewIn07() []string { return r.kindsNewIn07 }

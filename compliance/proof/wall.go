@@ -297,6 +297,7 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 			}
 			bad = errors.Join(bad, check.Add(&e, label))
 		}
+		v.report.noteVersion(&e)
 		if e.Newer && v.newer == nil {
 			v.newer = new(e)
 		}

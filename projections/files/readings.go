@@ -72,25 +72,6 @@ func (f *Files) Revision() (event.Offset, error) {
 	return event.Offset(binary.BigEndian.Uint64(v)), nil
 }
 
-// Unread returns up to limit files that exist and have no event.FileRead, newest first. Unless before is 0, it returns
-// only those that were uploaded before that event.
-func (f *Files) Unread(before event.Offset, limit int) ([]File, error) {
-	r, err := f.reader()
-	if err != nil {
-		return nil, err
-	}
-	var ids []event.FileID
-	first := key(rowUnread, number(math.MaxUint64-(before-1))) // 0 wraps around to the newest
-	err = r.Scan(first, key(rowUnread+1), func(_, v []byte) bool {
-		ids = append(ids, event.FileID(v))
-		return len(ids) < limit
-	})
-	if err != nil {
-		return nil, err
-	}
-	return load(r, ids, func(one *File) bool { return one.Removed == 0 && one.Read == 0 })
-}
-
 // NewestUnread returns the newest file without an event.FileRead that was uploaded after one event, up to another.
 func (f *Files) NewestUnread(after, upTo event.Offset) (file File, found bool, err error) {
 	r, err := f.reader()

@@ -2,6 +2,7 @@ package files_test
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"testing"
 
@@ -11,7 +12,7 @@ import (
 // wantReadings compares the unread files, the counts and the revision.
 func (b *bench) wantReadings(counts string, revision event.Offset, unread ...event.FileID) {
 	b.t.Helper()
-	if got := b.unreadBefore(0); !slices.Equal(got, unread) {
+	if got := b.unread(0, math.MaxInt64); !slices.Equal(got, unread) {
 		b.t.Errorf("unread are %v, want %v", got, unread)
 	}
 	if got, err := b.CountByOutcome(nil); err != nil || fmt.Sprint(got) != counts {
@@ -22,16 +23,19 @@ func (b *bench) wantReadings(counts string, revision event.Offset, unread ...eve
 	}
 }
 
-func (b *bench) unreadBefore(upload event.Offset) (ids []event.FileID) {
+// unread returns the unread files that were uploaded after one event, up to another, newest first.
+func (b *bench) unread(after, upTo event.Offset) (ids []event.FileID) {
 	b.t.Helper()
-	list, err := b.Unread(upload, 10)
-	if err != nil {
-		b.t.Fatal(err)
+	for {
+		file, found, err := b.NewestUnread(after, upTo)
+		if err != nil {
+			b.t.Fatal(err)
+		}
+		if !found {
+			return ids
+		}
+		ids, upTo = append(ids, file.ID), file.Offset-1
 	}
-	for _, f := range list {
-		ids = append(ids, f.ID)
-	}
-	return ids
 }
 
 func TestReadings(t *testing.T) {
@@ -40,8 +44,8 @@ func TestReadings(t *testing.T) {
 	b.add(other, &event.FileUploaded{Endpoint: "e1", File: copied, SHA256: sum(3)})
 	b.post(room, 1, plan)
 	b.wantReadings("map[waiting:3]", 0, copied, photo, plan)
-	if got := b.unreadBefore(second); !slices.Equal(got, []event.FileID{plan}) {
-		t.Errorf("before the second upload, %v are unread", got)
+	if got := b.unread(first, second); !slices.Equal(got, []event.FileID{photo}) {
+		t.Errorf("after the first upload and up to the second, %v are unread", got)
 	}
 	if got, _ := b.CountByOutcome(func(in event.RoomID) bool { return in == other }); got[event.FileWaiting] != 1 {
 		t.Errorf("the other room has the counts %v", got)

@@ -100,10 +100,7 @@ func (s *Service) Unposted(ctx context.Context) ([]files.File, error) {
 
 // Due returns the commands that remove files to which no message links.
 func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error) {
-	if err := s.cfg.Settled(ctx); err != nil {
-		return nil, err
-	}
-	revision, err := s.cfg.Index.Revision()
+	revision, err := s.settledRevision(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +119,7 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 		c.Files = append(c.Files, event.FileRef{File: f.ID, Offset: f.Offset, Size: f.Size})
 		c.Uploaders = append(c.Uploaders, f.By)
 		c.Texts = append(c.Texts, f.TextEvents()...)
-		if f.Read == 0 {
+		if f.Read == 0 || f.Read > revision {
 			c.FilesRevision = revision
 		}
 		if c.Unposted = append(c.Unposted, 0); f.NeverPosted() {
@@ -133,6 +130,19 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 		slices.Sort(c.Texts)
 	}
 	return out, nil
+}
+
+// settledRevision returns a revision of the list of files, once the list has all that was committed with it. The list
+// can get a reading before the match of a content policy that belongs to it, and a removal must erase both.
+func (s *Service) settledRevision(ctx context.Context) (event.Offset, error) {
+	if err := s.cfg.Settled(ctx); err != nil {
+		return 0, err
+	}
+	revision, err := s.cfg.Index.Revision()
+	if err != nil {
+		return 0, err
+	}
+	return revision, s.cfg.Settled(ctx)
 }
 
 // removable returns the files for one round of removals.

@@ -133,15 +133,15 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
+		recipient := verifier
 		if earlierForm {
+			recipient = verifier04
 			a.Warn(w.EarlierFormWarnings(format, only)...)
 		}
 		if verifier == verifier05 && strings.EqualFold(format, adminapi.CaseFormatRSMF) {
 			a.Warn(ediscovery.NoJoinsWarning)
 		}
-		if earlierForm || verifier == verifier05 {
-			a.warnOfOlderVerifier(w.VerdictCover, w.Checked)
-		}
+		a.warnOfOlderVerifier(recipient, w.VerdictCover, w.Checked)
 		if a.JSON {
 			return a.Emit(w)
 		}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +14,7 @@ import (
 type verifierRelease string
 
 const (
+	verifier04 verifierRelease = "0.4" // stands for --earlier-form
 	verifier05 verifierRelease = "0.5"
 	verifier06 verifierRelease = "0.6"
 	verifier07 verifierRelease = "0.7"
@@ -34,9 +36,14 @@ func (r *verifierRelease) Set(value string) error {
 	return nil
 }
 
-// warnOfOlderVerifier says why a verifier before 0.6 will not do for a proof that was requested for one.
-func (a *app) warnOfOlderVerifier(hasVerdictCover bool, checked handover.Checked) {
+// warnOfOlderVerifier says why the verifier for which a proof was requested will not do.
+func (a *app) warnOfOlderVerifier(release verifierRelease, hasVerdictCover bool, checked handover.Checked) {
 	switch {
+	case release == "" || release == verifier07:
+	case len(checked.KindsNewIn07) > 0:
+		a.Warn("this proof still needs parley-verify 0.7. Earlier verifiers say that they are too old for its events " +
+			"of these kinds: " + strings.Join(checked.KindsNewIn07, ", "))
+	case release == verifier06:
 	case hasVerdictCover:
 		a.Warn("this proof still needs parley-verify 0.6, because an older cover would conceal a possible loss of " +
 			"events, or that it is from a trial copy")

@@ -44,9 +44,7 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 		}
 		written.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(written.Checked)
-		if verifier == verifier05 {
-			a.warnOfOlderVerifier(written.VerdictCover, written.Checked)
-		}
+		a.warnOfOlderVerifier(verifier, written.VerdictCover, written.Checked)
 		if a.JSON {
 			err = a.Emit(written)
 		} else {

@@ -51,9 +51,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
-		if verifier == verifier05 {
-			a.warnOfOlderVerifier(w.VerdictCover, w.Checked)
-		}
+		a.warnOfOlderVerifier(verifier, w.VerdictCover, w.Checked)
 		if a.JSON {
 			err = a.Emit(w)
 		} else {

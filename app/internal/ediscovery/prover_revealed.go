@@ -23,10 +23,13 @@ func (m *caseMessages) revealedKinds(ctx context.Context) (kinds []string, err e
 		if !m.selects(e, nil) || slices.Contains(m.Withheld, e.Room) || slices.Contains(kinds, e.Kind().String()) {
 			return nil
 		}
+		if disclosure.IsReadingInShownRoom(m.Case, e) {
+			return nil
+		}
 		if shown := *e; omission.Omits(e) || omission.Seal(&shown) {
 			kinds = append(kinds, e.Kind().String())
 		}
-		return disclosure.CheckEarlierFormat(omission, e)
+		return disclosure.CheckEarlierFormat(m.Case, omission, e)
 	})
 	slices.Sort(kinds)
 	return kinds, err

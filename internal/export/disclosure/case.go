@@ -288,7 +288,8 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
-		if err := CheckEarlierFormat(omission, &e); err != nil { // the format of 0.7 has not selected such an event
+		// The format of 0.7 has not selected such an event.
+		if err := CheckEarlierFormat(w.Case.Case, omission, &e); err != nil {
 			return err
 		}
 		if v, ok := e.Event.(*event.MessagesRemoved); ok && w.Plan != nil && v.Query.Text != "" { // no node writes that

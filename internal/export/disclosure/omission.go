@@ -1,6 +1,8 @@
 package disclosure
 
 import (
+	"slices"
+
 	"parley/compliance"
 	"parley/internal/export/omission"
 	"parley/log/event"
@@ -19,11 +21,18 @@ func OmissionOf(c *compliance.Case) *omission.Omission {
 }
 
 // CheckEarlierFormat refuses a case in a format before 0.7, if it selects an event that it must leave out.
-func CheckEarlierFormat(o *omission.Omission, selected *event.Envelope) error {
-	if !o.Insists(selected) {
+func CheckEarlierFormat(c *compliance.Case, o *omission.Omission, selected *event.Envelope) error {
+	if !o.Insists(selected) || IsReadingInShownRoom(c, selected) {
 		return nil
 	}
 	return chat.Refuse(chat.CodeConflict, "cannot export in an earlier format: it cannot leave out event %d (%s), "+
 		"which can reveal a legal hold or a withheld room. Export with parley 0.7 and without --for-verifier or "+
 		"--earlier-form, or give version=7 in the API", selected.Offset, selected.Kind())
+}
+
+// IsReadingInShownRoom reports whether an event records the reading of a file whose room a case does not withhold. It
+// reveals nothing then, so that an earlier format can have it. Every pool with files has such events.
+func IsReadingInShownRoom(c *compliance.Case, e *event.Envelope) bool {
+	read, isReading := e.Event.(*event.FileRead)
+	return isReading && !slices.Contains(c.Withheld, read.ForRoom)
 }

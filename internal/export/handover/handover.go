@@ -15,6 +15,8 @@ import (
 type Checked struct {
 	Verdict *verdict.Verdict `json:"verdict,omitempty" doc:"what the recipient's parley-verify will say"`
 	Advice  []string         `json:"advice,omitempty" doc:"what the sender can do about it"`
+
+	KindsNewIn07 []string `json:"-"` // of the events that earlier verifiers cannot check
 }
 
 // maxFindings keeps the verdict on a thoroughly damaged archive readable.
@@ -34,11 +36,15 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 		if more := len(v.Findings) - maxFindings; more > 0 {
 			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
 		}
-		advice := adviceOn(v)
-		if outcome.Report != nil && len(outcome.Report.Rotations) > 0 {
-			advice = append(advice, adviceOnKeys)
+		checked := Checked{Verdict: v, Advice: adviceOn(v)}
+		if outcome.Report == nil {
+			return checked, nil
 		}
-		return Checked{Verdict: v, Advice: advice}, nil
+		if len(outcome.Report.Rotations) > 0 {
+			checked.Advice = append(checked.Advice, adviceOnKeys)
+		}
+		checked.KindsNewIn07 = outcome.Report.KindsNewIn07()
+		return checked, nil
 	}
 	return Checked{}, errors.New("none of the pool's known keys has signed it")
 }

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"io/fs"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -49,4 +50,43 @@ func TestProofsForAnOlderVerifierConcealNothing(t *testing.T) {
 	checkAll(false)
 	s.becomeTrialCopy()
 	checkAll(true)
+}
+
+func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	r.officer.Must(`POST /rooms {"name":"Legal","category":"Texts"}`)
+	r.pool.MustRun("wall", "new", "Deals", "--between", "domain:a.test", "--and", "domain:b.test")
+	s := &proofSender{t: t, pool: r.pool}
+	check := func(command string, needs07 bool) {
+		t.Helper()
+		files, said := s.zipByCommand(command)
+		if strings.Contains(said, "still needs parley-verify 0.7") != needs07 {
+			t.Errorf("%s: want a warning: %t, got\n%s", command, needs07, said)
+		}
+		cover, err := fs.ReadFile(files, "index.html")
+		must(t, err)
+		if strings.HasPrefix(command, "case") && strings.Contains(string(cover), "version 0.7 or later") != needs07 {
+			t.Errorf("%s: want a cover that asks for version 0.7: %t", command, needs07)
+		}
+	}
+	checkAll := func(hasReading bool) {
+		for _, command := range []string{"case export", "case export --withhold-room Legal", "wall prove Deals"} {
+			check(command+" --for-verifier 0.6", hasReading)
+		}
+		check("case export --for-verifier 0.5", hasReading)
+		check("case export --room Desk --for-verifier 0.6", false)
+		check("case export --user alice --for-verifier 0.6", false)
+	}
+	r.post(r.alice, "no file yet")
+	checkAll(false)
+	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice"))
+	checkAll(true)
+
+	out := filepath.Join(t.TempDir(), "refused.zip")
+	refused := r.pool.Run("case", "export", "--withhold-room", "Desk", "--for-verifier", "0.6", "--out", out)
+	if refused.OK() || !strings.Contains(refused.Stderr, "(file_read)") {
+		t.Errorf("the export would name a file of the withheld room: %v", refused)
+	}
 }

@@ -54,6 +54,7 @@ type Facts struct {
 	WithoutPath int  // messages that only the index shows to be in the log
 
 	Needs06 bool            // its events need a newer verifier than the format of the page does
+	Needs07 bool            // the same for version 0.7
 	Verdict verdict.Verdict // from Format4 on
 	Culled  Culled          // from Format5 on
 }
@@ -98,7 +99,7 @@ func (b *Book) End(f *Facts) error {
 		}
 	}
 	if PrintsVerdict(b.format) {
-		writeCheck(s, b.format, &f.Verdict)
+		writeCheck(s, b.format == Format5 || f.Needs07, &f.Verdict)
 	} else {
 		b.proven(s, f)
 		b.check(s, f)
@@ -297,6 +298,9 @@ func (b *Book) check(s *sheet, f *Facts) {
 	version := map[string]string{Format: "0.3", Format2: "0.4", Format3: "0.5"}[b.format]
 	if f.Needs06 {
 		version = "0.6"
+	}
+	if f.Needs07 {
+		version = "0.7"
 	}
 	s.line(`<section id="check"><h2>How to check it</h2><p>Anybody can write a page like this one. Trust it only after this check, which needs no network.</p><ol>`)
 	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that runs it, and not together with this case. "+

@@ -50,7 +50,7 @@ func (d *Document) HTML() []byte {
 		s.line(`<h2>The report</h2><pre><code>%s</code></pre>`, escape(d.Text, true))
 	}
 	if d.Verdict != nil {
-		writeCheck(s, d.Format, d.Verdict)
+		writeCheck(s, d.Format == Format5, d.Verdict)
 	}
 	s.line(`</main>`)
 	return s.end()

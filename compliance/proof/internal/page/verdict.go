@@ -47,9 +47,9 @@ func writeList(s *sheet, title string, lines []string) {
 }
 
 // writeCheck says how to check a proof without trusting its sender, and what even that leaves open.
-func writeCheck(s *sheet, format string, v *verdict.Verdict) {
+func writeCheck(s *sheet, needs07 bool, v *verdict.Verdict) {
 	version := "0.6"
-	if format == Format5 {
+	if needs07 {
 		version = "0.7"
 	}
 	s.line(`<section id="check"><h2>How to check it</h2><ol>`)
