@@ -132,6 +132,8 @@ func (w *worker) readSome(ctx context.Context) error {
 		case errors.Is(err, errUnreachable):
 			w.queue.leaveOver(file.Offset, time.Now())
 			w.unreachable.Store(&remark{time.Now(), err})
+		case errors.Is(err, errTurnedOff):
+			w.queue.leaveOver(file.Offset, time.Now())
 		case err != nil:
 			w.queue.leaveOver(file.Offset, time.Now())
 			return err
@@ -154,7 +156,10 @@ func (w *worker) spanOf(s *chat.State) span {
 	return all
 }
 
-var errUnreachable = errors.New("its content cannot be reached")
+var (
+	errUnreachable = errors.New("its content cannot be reached")
+	errTurnedOff   = errors.New("the reading of files was turned off meanwhile")
+)
 
 func (w *worker) readOne(ctx context.Context, file *files.File) error {
 	content, err := w.Open(ctx, file)
@@ -186,6 +191,9 @@ func (w *worker) record(ctx context.Context, file *files.File, result filetext.R
 func (w *worker) submitIfUnread(ctx context.Context, command chatcmd.RecordFileRead) (err error) {
 	if err := w.Settle(ctx); err != nil {
 		return err
+	}
+	if !w.Pool.State().ReadsFiles() {
+		return errTurnedOff
 	}
 	if w.urgent { // content policies apply to no other files
 		command.Matches, err = w.Pool.State().MatchFile(w.Lexicons(), command.Uploader, command.Room, command.Text)

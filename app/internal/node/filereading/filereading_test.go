@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"parley/internal/base/jobs"
 	"parley/internal/rules/chatcmd"
@@ -56,6 +58,9 @@ func (n *fakeNode) Busy() bool                      { return n.busy }
 func (n *fakeNode) Revision() (event.Offset, error) { return 0, nil }
 
 func (n *fakeNode) Submit(_ context.Context, c chat.Command) (chat.Outcome, error) {
+	if !n.state.ReadsFiles() {
+		return chat.Outcome{}, chat.Refuse(chat.CodeConflict, "the reading of files is off")
+	}
 	if n.refusals > 0 {
 		n.refusals--
 		return chat.Outcome{}, chat.Refuse(chat.CodeConflict, "try again")
@@ -169,4 +174,20 @@ func TestObstacles(t *testing.T) {
 	if !slices.Contains(n.recorded, "imported") {
 		t.Error("a pool that is always busy reads no earlier file")
 	}
+}
+
+func TestTurningOffDuringAReadingIsNoFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newFakeNode(t)
+		uploads, _ := n.jobs()
+		n.fold(&event.FormatRaised{Format: event.Format07})
+		n.add("interrupted", false)
+		n.onRead = func() { n.fold(&event.FileReadingSet{Off: true}) }
+		n.expect(uploads)
+
+		n.onRead = func() {}
+		n.fold(&event.FileReadingSet{})
+		time.Sleep(time.Minute)
+		n.expect(uploads, "interrupted")
+	})
 }
