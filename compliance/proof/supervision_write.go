@@ -34,6 +34,9 @@ type SupervisionSource struct {
 	Keys       *Keys // nil: the pool has its first key
 	Earlier    int64 // size of an earlier checkpoint that it must continue; 0: none
 
+	// LastRemoval returns the event that has removed the last message with a file, or 0. It may be nil.
+	LastRemoval func(event.FileID) (event.Offset, error)
+
 	Covering
 }
 
@@ -154,7 +157,7 @@ func (w *supervisionWriter) makeReport() error {
 	if err != nil {
 		return err
 	}
-	vouched, erasures, err := check.Vouch(w.Find)
+	vouched, erasures, err := check.Vouch(w.Find, w.LastRemoval)
 	if err != nil {
 		return err
 	}

@@ -95,3 +95,25 @@ func TestSupervisionReportCountsFiles(t *testing.T) {
 	d.report(allTime, "with the contents of files, flag for unreadable files\n", "scan: 2\n", "password: 0\n",
 		"waiting: 1\n", "read and counted correctly")
 }
+
+func TestSupervisionReportNamesWhoRemovedAFlaggedFile(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	const file = "824bef7d-0000-4000-8000-000000000001"
+	d.commit(draft(ravi, notes, &event.FileUploaded{File: file}))
+	match := d.record(ravi, &event.ContentMatched{Outcome: event.OutcomeFlagged, Supervisions: list(deskID),
+		ForRoom: notes, Written: "file", File: file, Text: "SECRET text"})
+	d.must(ravi, &chat.Post{Room: notes, Text: "SECRET text"})
+	message := event.MessageRef{MessageID: d.events[d.head()-1].Event.(*event.Posted).MessageID, Offset: d.head()}
+	d.commit(draft(olivia, notes, &event.MessagesRemoved{Messages: list(message)}))
+	removal := d.head()
+	d.commit(draft("node:n1", notes, &event.TextsErased{Events: list(match)}))
+	for known, want := range map[event.Offset]event.Principal{removal: olivia, 0: "node:n1"} {
+		source := d.source()
+		source.LastRemoval = func(event.FileID) (event.Offset, error) { return known, nil }
+		dir, err := d.writeReport(source, allTime)
+		d.check(err)
+		if r := d.verify(dir); r.Supervision == nil || !strings.Contains(r.Supervision.Text, ": by "+want.Address()) {
+			t.Errorf("the report does not name %s: %+v, %v", want, r.Supervision, r.Findings)
+		}
+	}
+}

@@ -27,6 +27,8 @@ func (m *File) Code(c *wire.Coder) {
 	wire.Str(c, 17, &m.Outcome)
 	wire.Uint(c, 18, &m.Read)
 	wire.Uint(c, 19, &m.Matched)
+	wire.Uint(c, 20, &m.LastMessage)
+	wire.Uint(c, 21, &m.LastRemoval)
 }
 
 // Code reads or writes the fields in the wire format.

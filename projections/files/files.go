@@ -45,6 +45,11 @@ type File struct {
 	Outcome  event.FileOutcome `wire:"17"` // of reading its contents; event.FileWaiting while Read is 0
 	Read     event.Offset      `wire:"18"` // of its FileRead
 	Matched  event.Offset      `wire:"19"` // of the ContentMatched about its contents; 0: there is none
+
+	// LastMessage is the message with whose removal the file lost its last one, and LastRemoval is that removal. A
+	// rebuild leaves both 0, because the message is erased.
+	LastMessage event.Offset `wire:"20"`
+	LastRemoval event.Offset `wire:"21"`
 }
 
 // DueAt reports whether the file is to be removed by a time.

@@ -185,11 +185,15 @@ func (t table) replace(room event.RoomID, id uint64) error {
 func (t table) unlink(e *event.Envelope, removed func(event.MessageRef, event.Principal, event.Time) bool) error {
 	var keys [][]byte
 	var files, replaced []event.FileID
+	lastMessages := map[event.FileID]event.Offset{}
 	var bad error
 	err := t.Scan(messageKey(e.Room, 0), append(messageKey(e.Room, math.MaxUint64), 0), func(k, v []byte) bool {
 		var m message
 		if bad = wire.Unmarshal(v, &m); bad == nil && removed(event.MessageRef{MessageID: binary.BigEndian.Uint64(k[len(k)-8:]), Offset: m.offset}, m.by, m.at) {
 			keys, files = append(keys, append([]byte(nil), k...)), append(files, m.files...)
+			for _, id := range m.files {
+				lastMessages[id] = m.offset
+			}
 			for _, id := range m.noted {
 				keys = append(keys, key(rowLink, []byte(id), k))
 			}
@@ -216,6 +220,7 @@ func (t table) unlink(e *event.Envelope, removed func(event.MessageRef, event.Pr
 		err := t.change(e.Room, id, func(f *File) {
 			if f.Messages--; f.Messages == 0 {
 				f.Due, f.Dropped = e.At, true
+				f.LastMessage, f.LastRemoval = lastMessages[id], e.Offset
 			}
 		})
 		if err != nil {

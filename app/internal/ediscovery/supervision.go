@@ -59,6 +59,12 @@ func (p *Prover) ProveSupervision(ctx context.Context, name string, period event
 			return nil
 		})
 	}
+	if p.Files != nil {
+		src.LastRemoval = func(id event.FileID) (event.Offset, error) {
+			file, _, err := p.Files.Get(id)
+			return file.LastRemoval, err
+		}
+	}
 	if src.Size, src.Checkpoint, src.Key, err = p.sign(ctx); err != nil {
 		return err
 	}

@@ -49,16 +49,41 @@ func (r *Review) fileOf(ctx context.Context, item *reviews.Item) (*flaggedFile, 
 		if link == nil {
 			return message.At-e.At <= event.Time(files.Unposted) // later, the file cannot get its first message
 		}
-		file.Name, file.posted = link.Name, new(*item)
-		file.posted.MessageID, file.posted.Text = id, message.Offset
-		file.posted.Author, file.posted.WrittenAt = message.By, message.At
+		file.Name, file.posted = link.Name, itemAbout(item, message, id)
 		return false
 	})
+	if err == nil && file.posted == nil {
+		file.posted, err = r.removedMessageWith(file.ID, item)
+	}
 	if r.flaggedFiles == nil {
 		r.flaggedFiles = map[event.ReviewItem]*flaggedFile{}
 	}
 	r.flaggedFiles[item.ID] = file
 	return file, err
+}
+
+// itemAbout returns a copy of an item as if it were about a message.
+func itemAbout(item *reviews.Item, message *event.Envelope, id uint64) *reviews.Item {
+	about := *item
+	about.MessageID, about.Text, about.Author, about.WrittenAt = id, message.Offset, message.By, message.At
+	return &about
+}
+
+// removedMessageWith returns the item for the message with which a file was removed, or nil. An erased message does
+// not say which files it had.
+func (r *Review) removedMessageWith(id event.FileID, item *reviews.Item) (*reviews.Item, error) {
+	if r.Files == nil {
+		return nil, nil
+	}
+	file, _, err := r.Files.Get(id)
+	if err != nil || file.LastMessage == 0 {
+		return nil, err
+	}
+	message, err := r.event(file.LastMessage)
+	if err != nil {
+		return nil, err
+	}
+	return itemAbout(item, message, r.messageOf(message).ID), nil
 }
 
 // messageOr returns the item for the message with the file. Without one, it returns item. f may be nil.

@@ -9,6 +9,7 @@ import (
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/app/internal/datadir"
+	"parley/internal/admin/adminapi"
 	"parley/internal/export/verdict"
 	"parley/internal/testutil/diskscan"
 	"parley/internal/testutil/suite"
@@ -160,4 +161,22 @@ func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
 	r.pool.PassDays(2)
 	pooltest.Until(t, "the erasure of the draft", func() bool { return len(r.kindsWith(word)) == 1 })
 	check("after the removal")
+}
+
+func TestItemOfARemovedFileKeepsItsMessageAndWhoRemovedIt(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const word = "qzjxvkwpfb"
+	r := newTextRoom(t, 1)
+	r.officer.Must(flagFiles)
+	id := r.post(r.alice, "one", r.uploadAndAwaitReading("a kickback "+word))
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
+	r.awaitGone(word)
+	items := pooltest.Decode[[]adminapi.ReviewItem](t, r.officer.Must("GET /review/items"))
+	hasLostIt := func(item adminapi.ReviewItem) bool {
+		return item.MessageID == 0 || len(item.Actions) != 1 || strings.HasPrefix(string(item.Actions[0].By), "node:")
+	}
+	if len(items) == 0 || slices.ContainsFunc(items, hasLostIt) {
+		t.Errorf("the items are %+v", items)
+	}
 }

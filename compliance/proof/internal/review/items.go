@@ -33,6 +33,7 @@ type Item struct {
 	forFile   bool               // it has a file, and the open period queued all such messages
 	outcome   event.MatchOutcome // empty: it matched no policy
 	match     event.Offset
+	file      event.FileID // whose contents matched
 	queued    event.Time
 	due       event.Time
 	verdicts  []*verdict // only the valid ones
@@ -81,6 +82,7 @@ func (c *Check) addMatch(e *event.Head, match *event.ContentMatched) {
 	c.checkMarked(e, match.Supervisions)
 	item := c.enqueue(text, e.At)
 	item.outcome, item.match, item.writtenIn = match.Outcome, e.Offset, match.Written
+	item.file = match.File
 }
 
 func (c *Check) checkMarked(e *event.Head, supervisions []event.SupervisionID) {

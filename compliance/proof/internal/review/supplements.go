@@ -24,6 +24,9 @@ type Vouched struct {
 // Finder visits those of the events first to last that are of some kinds, with their labels, in order.
 type Finder func(first, last event.Offset, kinds []event.Kind, visit func(*event.Envelope)) error
 
+// LastRemoval returns the event that has removed the last message with a file, or 0.
+type LastRemoval func(event.FileID) (event.Offset, error)
+
 // Evidence returns the events that are needed to judge the verdicts, and the restores. The check has followed the
 // events from the index.
 func (c *Check) Evidence(find Finder) (events []event.Offset, err error) {
@@ -51,8 +54,8 @@ func (c *Check) Evidence(find Finder) (events []event.Offset, err error) {
 }
 
 // Vouch finds the unsupervised authors, and the erasures of items, which the report then needs too. The check has
-// followed all other events.
-func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err error) {
+// followed all other events. lastRemoval may be nil.
+func (c *Check) Vouch(find Finder, lastRemoval LastRemoval) (_ *Vouched, erasures []event.Offset, err error) {
 	vouched := &Vouched{Unsupervised: map[event.Principal]int{}, Erased: map[event.Offset]event.Offset{}}
 	err = find(c.events.First, c.events.Last, []event.Kind{event.KindPosted}, func(e *event.Envelope) {
 		if posted, ok := e.Event.(*event.Posted); ok && len(posted.Supervisions) == 0 && !posted.Replaces.Withdrawn {
@@ -67,7 +70,15 @@ func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err err
 	}
 	var otherTexts []*Item
 	messages := map[event.RoomID][]*Item{}
+	causes := map[*Item]event.Offset{} // the pool erases a file because somebody has removed its last message
+	removals := map[event.Offset]*event.Envelope{}
 	for _, item := range c.items {
+		if item.file != "" && lastRemoval != nil {
+			if causes[item], err = lastRemoval(item.file); err != nil {
+				return nil, nil, err
+			}
+			removals[causes[item]] = nil
+		}
 		if item.MessageID == 0 {
 			otherTexts = append(otherTexts, item)
 		} else {
@@ -76,6 +87,9 @@ func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err err
 	}
 	kinds := []event.Kind{event.KindMessagesRemoved, event.KindMessagesPurged, event.KindTextsErased}
 	err = find(c.events.First, c.marker, kinds, func(e *event.Envelope) {
+		if _, isCause := removals[e.Offset]; isCause {
+			removals[e.Offset] = new(*e)
+		}
 		candidates := messages[e.Room]
 		if e.Kind() == event.KindTextsErased {
 			candidates = otherTexts
@@ -83,8 +97,12 @@ func (c *Check) Vouch(find Finder) (_ *Vouched, erasures []event.Offset, err err
 		erases := erasureOf(e)
 		for _, item := range candidates {
 			if vouched.Erased[item.Offset] == 0 && erases(item) {
-				vouched.Erased[item.Offset] = e.Offset
-				c.erasures[e.Offset] = new(*e)
+				by := e
+				if cause := removals[causes[item]]; cause != nil && erasureOf(cause)(item) {
+					by = cause
+				}
+				vouched.Erased[item.Offset] = by.Offset
+				c.erasures[by.Offset] = new(*by)
 			}
 		}
 	})
@@ -120,6 +138,9 @@ func erasureOf(e *event.Envelope) func(*Item) bool {
 		}
 		if texts, ok := e.Event.(*event.TextsErased); ok {
 			return item.MessageID == 0 && texts.Names(item.match, event.KindContentMatched)
+		}
+		if item.file != "" { // an erased message does not say which files it had
+			return item.Room == e.Room
 		}
 		message := event.MessageRef{MessageID: item.MessageID, Offset: item.Offset}
 		return item.MessageID != 0 && item.Room == e.Room && removes(message, item.Author, item.At)
