@@ -75,6 +75,23 @@ func TestCheckingFewerFilesNeedsApproval(t *testing.T) {
 	}
 }
 
+func TestWarningsThatFilesAreNotRead(t *testing.T) {
+	p := newPlace(t, true)
+	p.setContentPolicy(blockSecrets)
+	for _, step := range []struct{ method, path, body, warning string }{
+		{"PUT", promises, `{"files":true}`, ""},
+		{"DELETE", "/file-reading", "", "lowers compliance coverage"},
+		{"PUT", promises, `{"notice":"No"}`, "reading of files is off"},
+		{"POST", "/file-reading", "", ""},
+	} {
+		w := p.do(step.method, step.path, step.body)
+		got := w.Header().Get(adminapi.WarningHeader)
+		if w.Code != 200 || !strings.Contains(got, step.warning) || (got == "") != (step.warning == "") {
+			t.Errorf("%+v: %d with the warning %q", step, w.Code, got)
+		}
+	}
+}
+
 func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
 	f := fixtureOf(t, admintest.NewBefore03(t, ""))
 	f.pool.RaiseFormat(t, event.Format05)

@@ -128,6 +128,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	warnOfDuplicates(w, before, c)
 	warnOfCoverage(w, res.Result.Lowered)
 	warnOfPurge(w, before, c)
+	warnOfUnreadFiles(w, before, c)
 	a.Confirmed(r.Context(), w, res.Offset)
 	return done(res)
 }
@@ -172,6 +173,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		warnOfUnappliedSettings(w, s, req.Command)
 		warnOfDuplicates(w, s, req.Command)
 		warnOfPurge(w, s, req.Command)
+		warnOfUnreadFiles(w, s, req.Command)
 		if _, words := req.Command.(*chat.EraseTexts); !words || len(reqs) == 1 { // they go with their removal
 			out.NeedsApproval = append(out.NeedsApproval, d.Needs...)
 		}

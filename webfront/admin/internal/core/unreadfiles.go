@@ -1,0 +1,24 @@
+package core
+
+import (
+	"net/http"
+
+	"parley/internal/rules/chatcmd"
+	"parley/projections/chat"
+)
+
+// warnOfUnreadFiles warns of a command after which content policies do not get the contents of files.
+func warnOfUnreadFiles(w http.ResponseWriter, s *chat.State, c chat.Command) {
+	switch c := c.(type) {
+	case *chatcmd.SetFileReading:
+		if c.Off {
+			warnOfCoverage(w, []string{"stop reading files. Content policies treat each new upload as unreadable, " +
+				"and do not check its contents later"})
+		}
+	case *chatcmd.SetContentPolicy:
+		if c.Info.Files && !s.ReadsFiles() {
+			AddWarning(w, "the reading of files is off, so this policy treats each upload as unreadable, and finds "+
+				"no term in it. To read files, run `parley pool file-reading on`")
+		}
+	}
+}
