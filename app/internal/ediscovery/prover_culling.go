@@ -101,7 +101,7 @@ func (p *Prover) plan(
 	}
 	if q.Filter != "" && !chosen.Produces {
 		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message and no file among the people, "+
-			"rooms and period of this export. %s", plain.Quote(q.Filter),
+			"rooms and period of this export. They select no upload that was never posted. %s", plain.Quote(q.Filter),
 			strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
 	}
 	if unreadFiles != "" {

@@ -29,7 +29,7 @@ export function contentsOf(asked) {
     hasEventsOutsideRooms.includes(format) && `What else ${whose} did${room ? " there" : ""}, such as ${deeds}`,
     hasEventsOutsideRooms.includes(format) &&
       !(asked.without_policy_matches || room || withhold_room || filter || withholds) &&
-      "Policy matches with the names and terms of their policies, blocked texts and review notes",
+      "Policy matches with the names and terms of their policies, blocked texts, passages of files and review notes",
     !selected_only &&
       (user || room || withhold_room || hold) &&
       "For the proof: who did what and when in all other rooms, and who their members are, but no texts",

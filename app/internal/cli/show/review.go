@@ -85,7 +85,7 @@ func writeDetails(out *strings.Builder, item *adminapi.ReviewDetails) {
 	}
 	for _, match := range item.Matches {
 		if match.Term == "" {
-			field("unreadable", "%s, which the content policy %q does not accept", item.Unread, match.Policy)
+			field("unreadable", "%s, so the content policy %q could not check all of it", item.Unread, match.Policy)
 		} else {
 			field("match", "%q of the content policy %q", match.Term, match.Policy)
 		}

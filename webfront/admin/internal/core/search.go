@@ -91,6 +91,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	if err != nil {
 		return err
 	}
+	what := "left out: the contents of "
 	count, why := len(within), "; a search reads only file names"
 	if q.InFiles != nil {
 		counts := filesearch.Counts{}
@@ -98,6 +99,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 			counts[q.InFiles.Outcome(file.ID)]++
 		}
 		w.Header().Set(OutcomesHeader, counts.Encode())
+		what = "left out: all or part of the contents of "
 		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
 	} else if d.State.Uses(event.Format07) {
 		why = ". To search them, add --file-contents, or file_contents=true in the API"
@@ -108,7 +110,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	}
 	w.Header().Set(UnsearchedHeader, number)
 	if count > 0 {
-		w.Header().Add(adminapi.WarningHeader, "left out: the contents of "+files+why)
+		w.Header().Add(adminapi.WarningHeader, what+files+why)
 	} else if !complete {
 		w.Header().Add(adminapi.WarningHeader, "left out: perhaps unreadable files, which are counted only in the "+
 			"newest messages with files. To count all, choose a shorter period")

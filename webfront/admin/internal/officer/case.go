@@ -159,7 +159,7 @@ func caseWarnings(q *adminapi.CaseQuery) []string {
 			"messages were flagged, but no policy, term or note")
 	}
 	return append(warnings, "this export includes policy matches or other records of supervision. As csv or jsonl, "+
-		"it reveals the names and terms of content policies, blocked texts and review notes. "+
+		"it reveals the names and terms of content policies, blocked texts, passages of files and review notes. "+
 		"To leave them out, add --without-policy-matches, or without_policy_matches=true in the API")
 }
 

@@ -404,7 +404,7 @@ export const words = {
   "Nothing found": "لم يُعثر على شيء",
   "More actions": "إجراءات أخرى",
   "Messages with this sign were imported by {0}.": "الرسائل التي تحمل هذه العلامة استوردها {0}.",
-  "Files whose contents were not searched: {0}": "الملفات التي لم يُبحث في محتواها: {0}",
+  "Files whose contents were not fully searched: {0}": "الملفات التي لم يُبحث في محتواها بالكامل: {0}",
   "partly read: {0}": "مقروءة جزئيًا: {0}",
   "pictures or scans: {0}": "صور أو مستندات ممسوحة ضوئيًا: {0}",
   "with a password: {0}": "محمية بكلمة مرور: {0}",

@@ -404,7 +404,7 @@ export const words = {
   "Nothing found": "Nichts gefunden",
   "More actions": "Weitere Aktionen",
   "Messages with this sign were imported by {0}.": "Nachrichten mit diesem Zeichen wurden von {0} importiert.",
-  "Files whose contents were not searched: {0}": "Dateien, deren Inhalt nicht durchsucht wurde: {0}",
+  "Files whose contents were not fully searched: {0}": "Dateien, deren Inhalt nicht vollständig durchsucht wurde: {0}",
   "partly read: {0}": "teilweise gelesen: {0}",
   "pictures or scans: {0}": "Bilder oder Scans: {0}",
   "with a password: {0}": "mit Passwort: {0}",

@@ -247,7 +247,7 @@ function unsearchedFiles({ unsearched_files: count, more_unsearched: more, files
     files.waiting && say("not read yet: {0}", files.waiting),
     files.unavailable && say("not available: {0}", files.unavailable),
   ].filter(Boolean);
-  const total = say("Files whose contents were not searched: {0}", `${count}${more ? "+" : ""}`);
+  const total = say("Files whose contents were not fully searched: {0}", `${count}${more ? "+" : ""}`);
   return reasons.length > 0 ? `${total} (${reasons.join(" · ")})` : total;
 }
 
