@@ -79,11 +79,14 @@ func TestSupervisionReportShowsTheOptionsOfPolicies(t *testing.T) {
 
 func TestSupervisionReportCountsFiles(t *testing.T) {
 	d := newDesk(t, 0, 0)
-	upload := func(by event.Principal, outcome event.FileOutcome) {
+	upload := func(by event.Principal, outcome event.FileOutcome) event.FileRef {
+		before := d.head()
 		d.must(by, &chat.UploadFile{Room: notes, Size: 1, SHA256: make([]byte, 32),
 			Screening: chatcmd.UploadScreening{Reader: 1, Outcome: outcome}})
+		return event.FileRef{File: d.events[before].Event.(*event.FileUploaded).File, Offset: before + 1, Size: 1}
 	}
-	upload(ravi, event.FileScan)
+	removed := list(upload(ravi, event.FileScan), upload(ravi, ""))
+	d.commit(draft("node:n1", notes, &event.FilesRemoved{Files: removed}))
 	upload(ravi, event.FileScan)
 	upload(ravi, "")
 	d.commit(draft(nora, notes, &event.FileUploaded{File: "0aa0a000-0000-4000-8000-00000000000f"})) // not supervised
@@ -93,7 +96,7 @@ func TestSupervisionReportCountsFiles(t *testing.T) {
 	}
 	d.record(olivia, &event.ContentPolicySet{Policy: "Tickers", Info: info})
 	d.report(allTime, "with the contents of files, flag for unreadable files\n", "scan: 2\n", "password: 0\n",
-		"waiting: 1\n", "read and counted correctly")
+		"waiting: 1\n", "removed unread: 1\n", "read and counted correctly")
 }
 
 func TestSupervisionReportNamesWhoRemovedAFlaggedFile(t *testing.T) {

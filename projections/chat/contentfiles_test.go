@@ -111,12 +111,36 @@ func TestContentPoliciesFlagFilesThatAreReadLater(t *testing.T) {
 	s.contentPolicy("secrets", event.ContentPolicyInfo{Action: event.ActionBlock, Files: true}, "secret")
 	s.expectForFile(pool, read, "outdated")
 	var err error
-	if read.Matches, err = s.s.MatchFile(nil, read.Uploader, room, read.Text); err != nil {
+	if read.Matches, err = s.s.MatchFile(nil, read); err != nil {
 		t.Fatal(err)
 	}
 	s.expectForFile(pool, read, `file_read flagged("a secret")`)
 	read.Imported = true
 	s.expectForFile(pool, read, "file_read")
+}
+
+func TestContentPoliciesFollowAnUploaderWhoIsRenamed(t *testing.T) {
+	s, room := newFileScene(t)
+	s.contentPolicy("secrets", event.ContentPolicyInfo{
+		Action: event.ActionFlag, Files: true, Users: []event.Principal{user("alice")},
+	}, "secret")
+	uploaded := s.must(as("alice"), s.screened(room, "", ""))
+	read := &chatcmd.RecordFileRead{File: uploaded.Result.File, Upload: s.s.Offset(), Room: room,
+		Uploader: user("alice"), UploadedAt: s.s.At(), FilesRevision: s.s.Offset(),
+		Outcome: event.FileComplete, Text: "a secret"}
+	for _, rename := range [][2]string{{"alice", "alicia"}, {"bob", "alice"}} {
+		account, _ := s.s.User(user(rename[0]))
+		s.must(admin, &ChangeUser{User: account.URI, Info: account.Info, To: user(rename[1])})
+	}
+	var err error
+	if read.Matches, err = s.s.MatchFile(nil, read); err != nil {
+		t.Fatal(err)
+	}
+	pool := Origin{By: event.NodePrincipal("n1"), Node: "n1"}.AsPool()
+	d, err := Decide(s.s, Request{Origin: pool, Command: read}, s.env())
+	if err != nil || len(d.Events) != 2 || d.Events[1].By != user("alicia") {
+		t.Errorf("got %+v (%v), want the reading and a match of Alicia", d.Events, err)
+	}
 }
 
 func TestFilesAreUnreadableWhileReadingIsOff(t *testing.T) {

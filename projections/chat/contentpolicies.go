@@ -23,9 +23,19 @@ func (s *State) ContentPolicyCovers(info *event.ContentPolicyInfo, author event.
 }
 
 // MatchFile finds the terms of the content policies that read a file in its text. That can take a second.
-func (s *State) MatchFile(lexicons *Lexicons, uploader event.Principal, room event.RoomID, text string,
-) (chatcmd.FileMatches, error) {
-	return content.PoliciesOfFile(&s.state, uploader, room).Match(lexicons, text)
+func (s *State) MatchFile(lexicons *Lexicons, read *chatcmd.RecordFileRead) (chatcmd.FileMatches, error) {
+	uploader, _ := s.Author(read.Uploader, read.UploadedAt)
+	return content.PoliciesOfFile(&s.state, uploader, read.Room).Match(lexicons, read.Text)
+}
+
+// ChecksFiles reports whether any content policy checks the contents of files.
+func (s *State) ChecksFiles() bool {
+	for policy := range s.ContentPolicies() {
+		if policy.Info.Files {
+			return true
+		}
+	}
+	return false
 }
 
 // ScreenUpload prepares an upload for the content policies. It calls read only if one of them could block the upload;

@@ -26,15 +26,17 @@ func (c *call) finishUpload(k files.Key, name string, id event.CommandID) (files
 		Room: k.Room, Size: content.Size, SHA256: content.Sum[:], Type: content.Kind.Type, Scanner: content.Scanner,
 		Extension: chat.FileExtension(name), Width: content.Kind.Width, Height: content.Kind.Height,
 	}
-	read := sync.OnceValues(func() (chatcmd.UploadScreening, error) { return c.readUpload(k, upload.Extension) })
+	read := sync.OnceValues(func() (chatcmd.UploadScreening, error) {
+		return c.readUpload(k, &content, upload.Extension)
+	})
 	for try := 1; ; try++ {
 		screened := upload
-		if screened.Screening, err = c.screenUpload(k, read); err != nil {
+		if screened.Screening, err = c.screenUpload(k, try > 1, read); err != nil {
 			return content, chat.Outcome{}, err
 		}
 		if screened.Screening.Unstored {
 			screened.Screening.Name = name
-		} else if _, err := fs.Finish(c.r.Context(), k, name); err != nil {
+		} else if err := fs.FinishInspected(c.r.Context(), k, &content); err != nil {
 			return content, chat.Outcome{}, err
 		}
 		out, err := c.do(&screened, id)
@@ -48,22 +50,26 @@ func (c *call) finishUpload(k files.Key, name string, id event.CommandID) (files
 }
 
 // screenUpload applies the policies that the leader has now, so that a node that is behind stores no blocked file.
-func (c *call) screenUpload(k files.Key, read func() (chatcmd.UploadScreening, error),
+// A node that knows no policy for files does not ask first: if one could block the upload, the leader refuses the
+// upload as outdated.
+func (c *call) screenUpload(k files.Key, wasOutdated bool, read func() (chatcmd.UploadScreening, error),
 ) (chatcmd.UploadScreening, error) {
 	cfg := &c.front.cfg
-	if err := c.learnWithin(commands.AnswerWithin); err != nil {
-		return chatcmd.UploadScreening{}, err
+	if wasOutdated || cfg.Pool.State().ChecksFiles() {
+		if err := c.learnWithin(commands.AnswerWithin); err != nil {
+			return chatcmd.UploadScreening{}, err
+		}
 	}
 	return cfg.Pool.State().ScreenUpload(cfg.Policies.BlockingLexicons(), k.User, k.Room, read)
 }
 
-func (c *call) readUpload(k files.Key, extension string) (chatcmd.UploadScreening, error) {
+func (c *call) readUpload(k files.Key, inspected *files.Content, extension string) (chatcmd.UploadScreening, error) {
 	cfg := &c.front.cfg
 	notNow := chat.Refuse(chat.CodeUnavailable, "the contents of the file cannot be checked now: try again later")
 	if cfg.ReadFile == nil {
 		return chatcmd.UploadScreening{}, notNow
 	}
-	content, err := cfg.Files.OpenUpload(k)
+	content, err := cfg.Files.OpenUpload(k, inspected)
 	if err != nil {
 		return chatcmd.UploadScreening{}, err
 	}

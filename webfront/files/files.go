@@ -274,9 +274,20 @@ func (s *Service) check(ctx context.Context, k Key, u *upload, name string) (c C
 	return c, nil
 }
 
-// OpenUpload opens a file that is complete, and may not be stored yet, only for reading.
-func (s *Service) OpenUpload(k Key) (*os.File, error) {
+// inspected is complete for a caller who has a result of Inspect. Since then, another request may have ended the
+// upload, and sent other bytes under the same key.
+func (s *Service) inspected(k Key, c *Content) (*upload, error) {
 	u, err := s.complete(k)
+	if err == nil && (u.checked == nil || u.checked.Sum != c.Sum) {
+		u.mu.Unlock()
+		return nil, errEnded
+	}
+	return u, err
+}
+
+// OpenUpload opens a file that has passed Inspect, and may not be stored yet, only for reading.
+func (s *Service) OpenUpload(k Key, c *Content) (*os.File, error) {
+	u, err := s.inspected(k, c)
 	if err != nil {
 		return nil, err
 	}
@@ -292,6 +303,17 @@ func (s *Service) OpenUpload(k Key) (*os.File, error) {
 	return content, err
 }
 
+// FinishInspected is Finish for a file that has passed Inspect. It stores no other content.
+func (s *Service) FinishInspected(ctx context.Context, k Key, c *Content) error {
+	u, err := s.inspected(k, c)
+	if err != nil {
+		return err
+	}
+	defer u.mu.Unlock()
+	_, err = s.store(ctx, k, u, *c)
+	return err
+}
+
 // Finish checks a file that is complete, and stores it on a majority of the voters or in the bucket. name is that of the file. It can be
 // repeated until Forget.
 func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, error) {
@@ -304,6 +326,11 @@ func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, erro
 	if err != nil {
 		return c, err
 	}
+	return s.store(ctx, k, u, c)
+}
+
+// store is the second half of Finish. The caller holds the lock of the upload.
+func (s *Service) store(ctx context.Context, k Key, u *upload, c Content) (Content, error) {
 	if u.done == nil {
 		if _, err := u.w.Commit(); err != nil {
 			s.forget(k, u)

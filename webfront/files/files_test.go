@@ -177,6 +177,33 @@ func TestPieces(t *testing.T) {
 	}
 }
 
+// Otherwise the content policies could read one content, and the log name another.
+func TestOnlyTheInspectedContentIsReadAndStored(t *testing.T) {
+	p := newPool(t, nil)
+	s, k := p.nodes["n1"], key("a.txt")
+	inspect := func(text string) *Content {
+		t.Helper()
+		_, appendErr := s.Append(k, uint64(len(text)), 0, strings.NewReader(text))
+		c, err := s.Inspect(t.Context(), k, "a.txt")
+		if err := errors.Join(appendErr, err); err != nil {
+			t.Fatal(err)
+		}
+		return &c
+	}
+	first := inspect("oak")
+	s.Forget(k)
+	second := inspect("elm")
+	if _, err := s.OpenUpload(k, first); !errors.Is(err, errEnded) {
+		t.Errorf("opening the replaced content: %v", err)
+	}
+	if err := s.FinishInspected(t.Context(), k, first); !errors.Is(err, errEnded) || p.has("elm") > 0 {
+		t.Errorf("storing the replaced content: %v; %d nodes have the other one", err, p.has("elm"))
+	}
+	if err := s.FinishInspected(t.Context(), k, second); err != nil || p.has("elm") < 2 {
+		t.Errorf("storing the present content: %v; %d nodes have it", err, p.has("elm"))
+	}
+}
+
 // A file is acknowledged only if a majority of the nodes has it.
 func TestMajority(t *testing.T) {
 	p := newPool(t, nil)

@@ -12,6 +12,8 @@ type RecordFileRead struct {
 	Room     event.RoomID    `wire:"3"`
 	Uploader event.Principal `wire:"4"`
 	Imported bool            `wire:"5"`
+	// UploadedAt tells whom the address Uploader meant. That person may have another address now.
+	UploadedAt event.Time `wire:"11"`
 	// FilesRevision is the revision of the list of files from before the sender looked the file up.
 	FilesRevision event.Offset `wire:"6"`
 

@@ -24,6 +24,15 @@ func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.Admin
 			return err
 		}
 		scope.InFiles, scope.Files = mayHaveFound, false // it had no whole files
+	} else if scope.Files && read.Listed { // the display of a review item has passages of its file
+		shown, err := t.listedBy(e)
+		if err != nil {
+			return err
+		}
+		if err := t.addExcerpts(e, shown.Excerpts, maybe); err != nil {
+			return err
+		}
+		scope.Files = len(shown.Excerpts) == 0
 	}
 	if t.Review != nil {
 		report, err := t.Review.reportReadBy(read)

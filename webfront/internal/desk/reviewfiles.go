@@ -24,24 +24,15 @@ type flaggedFile struct {
 
 // fileOf returns nil for an item that is about no stored file.
 func (r *Review) fileOf(ctx context.Context, item *reviews.Item) (*flaggedFile, error) {
-	if item.Match == 0 || item.MessageID != 0 || item.Outcome == event.OutcomeBlocked {
+	if item.Upload == 0 {
 		return nil, nil
 	}
 	if known := r.flaggedFiles[item.ID]; known != nil {
 		return known, nil
 	}
-	e, err := r.event(item.Text)
+	e, upload, err := eventAt[*event.FileUploaded](r.Desk, item.Upload)
 	if err != nil {
 		return nil, err
-	}
-	if read, ok := e.Event.(*event.FileRead); ok {
-		if e, err = r.event(read.Upload); err != nil {
-			return nil, err
-		}
-	}
-	upload, ok := e.Event.(*event.FileUploaded)
-	if !ok {
-		return nil, nil
 	}
 	file := &flaggedFile{upload: e}
 	file.ID, file.Name, file.Size = upload.File, upload.File.Name(upload.Extension), upload.Size

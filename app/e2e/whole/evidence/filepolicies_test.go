@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,6 +59,15 @@ func TestContentPoliciesCheckFiles(t *testing.T) {
 	printed := pool.MustRun("review", "show", item).Stdout
 	checkContains(t, "review show", printed, "[[kickback]]", `"offer.txt"`, "> 1 ")
 	file := pooltest.Decode[struct{ File struct{ ID string } }](t, flagged).File.ID
+	type reader struct {
+		By, Way string
+		Perhaps bool
+	}
+	readers := pooltest.Decode[[]reader](t, officer.Must("GET /rooms/%s/readers?file=%s", room, file))
+	readers = slices.DeleteFunc(readers, func(r reader) bool { return r.By != "admin:officer" })
+	if !slices.Equal(readers, []reader{{By: "admin:officer", Way: "excerpt"}}) {
+		t.Errorf("the reviewer has seen a passage, but is among the file's readers as %+v", readers)
+	}
 	officer.Must("POST /review/items/%s/hold", item)
 	officer.Must("POST /review/items/%s/hide", item)
 	checkContains(t, "the list", officer.Must("GET /review/items").Text, `"action_summary":"held, hidden"`)

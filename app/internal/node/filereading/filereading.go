@@ -177,8 +177,8 @@ func (w *worker) readOne(ctx context.Context, file *files.File) error {
 // record submits the text. It tries again if files or content policies have changed in between.
 func (w *worker) record(ctx context.Context, file *files.File, result filetext.Result) (err error) {
 	command := chatcmd.RecordFileRead{
-		File: file.ID, Upload: file.Offset, Room: file.Room, Uploader: file.By, Imported: file.Imported,
-		Reader: filetext.Version, Outcome: event.FileOutcome(result.Outcome), Text: result.Text,
+		File: file.ID, Upload: file.Offset, Room: file.Room, Uploader: file.By, UploadedAt: file.At,
+		Imported: file.Imported, Reader: filetext.Version, Outcome: event.FileOutcome(result.Outcome), Text: result.Text,
 	}
 	for range mostAttempts {
 		if err = w.submitIfUnread(ctx, command); !errors.Is(err, chat.ErrConflict) {
@@ -196,7 +196,7 @@ func (w *worker) submitIfUnread(ctx context.Context, command chatcmd.RecordFileR
 		return errTurnedOff
 	}
 	if w.urgent { // content policies apply to no other files
-		command.Matches, err = w.Pool.State().MatchFile(w.Lexicons(), command.Uploader, command.Room, command.Text)
+		command.Matches, err = w.Pool.State().MatchFile(w.Lexicons(), &command)
 		if err != nil {
 			return err
 		}

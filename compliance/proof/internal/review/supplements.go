@@ -109,17 +109,30 @@ func (c *Check) Vouch(find Finder, lastRemoval LastRemoval) (_ *Vouched, erasure
 	return vouched, slices.Collect(maps.Keys(c.erasures)), err
 }
 
+// fileRemovedUnread takes the place of an outcome for a file that was removed before it was read.
+const fileRemovedUnread event.FileOutcome = "removed_unread"
+
 // countFiles counts the uploads of the supervised people by their outcomes.
 func (c *Check) countFiles(find Finder) (map[event.FileOutcome]int, error) {
 	outcomes := map[event.Offset]event.FileOutcome{} // by upload
-	kinds := []event.Kind{event.KindFileUploaded, event.KindFileRead}
+	endWait := func(upload event.Offset, outcome event.FileOutcome) {
+		if outcomes[upload] == event.FileWaiting {
+			outcomes[upload] = outcome
+		}
+	}
+	kinds := []event.Kind{event.KindFileUploaded, event.KindFileRead, event.KindFilesRemoved}
 	err := find(c.events.First, c.marker, kinds, func(e *event.Envelope) {
-		if read, ok := e.Event.(*event.FileRead); ok {
-			if outcomes[read.Upload] != "" {
-				outcomes[read.Upload] = read.Outcome
+		switch v := e.Event.(type) {
+		case *event.FileUploaded:
+			if c.events.has(e.Offset) && c.supervised[e.By].Has(e.Offset) {
+				outcomes[e.Offset] = event.FileWaiting
 			}
-		} else if c.events.has(e.Offset) && c.supervised[e.By].Has(e.Offset) {
-			outcomes[e.Offset] = event.FileWaiting
+		case *event.FileRead:
+			endWait(v.Upload, v.Outcome)
+		case *event.FilesRemoved:
+			for _, file := range v.Files {
+				endWait(file.Offset, fileRemovedUnread)
+			}
 		}
 	})
 	counts := map[event.FileOutcome]int{}

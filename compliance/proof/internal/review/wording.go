@@ -341,7 +341,7 @@ func (r *Report) fileLines() (lines []string) {
 	if !r.checksFiles() {
 		return nil
 	}
-	for _, outcome := range event.FileOutcomes() {
+	for _, outcome := range append(slices.Clip(event.FileOutcomes()), fileRemovedUnread) {
 		lines = append(lines,
 			fmt.Sprintf("%s: %d", strings.ReplaceAll(string(outcome), "_", " "), r.vouched.Files[outcome]))
 	}

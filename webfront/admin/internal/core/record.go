@@ -79,8 +79,8 @@ func (a *Server) RecordListed(r *http.Request, scope event.Disclosure, shown []e
 
 // RecordExcerpts is RecordListed for an answer that also has excerpts of some files.
 func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown []event.Hit, of []event.FileID) error {
-	scope.Messages, scope.Files = len(shown) > 0, scope.Files || len(of) > 0
-	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown, excerpts: of})
+	scope.Messages = len(shown) > 0
+	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown, Excerpts: of})
 }
 
 // RecordPolled is RecordRead for requests that monitoring repeats. If the answer has no texts, the same request about
@@ -98,7 +98,7 @@ type PendingRead struct {
 
 	Items *[]event.ReviewItem // the review items that the answer displays
 
-	excerpts []event.FileID // the files of which the answer has excerpts
+	Excerpts []event.FileID // the files of which the answer has excerpts
 }
 
 // SubmitRead writes the record of a read. Most handlers call RecordRead.
@@ -111,6 +111,7 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 	why := strings.TrimSpace(r.URL.Query().Get(Purpose.Name))
 	x.Scope.Words = cmp.Or(x.Scope.Words, r.URL.Query().Get("filter")) // so that a removal finds them
 	scope := storable(x.Scope)
+	scope.Files = scope.Files || len(x.Excerpts) > 0
 	scope.Route = ask.Route.Path
 	origin := a.OriginOf(ask.Caller, "read", question, why, fmt.Sprint(scope.Rooms, scope.People), a.hour(),
 		fmt.Sprint(ask.Credential), clientAddress(r))
@@ -118,8 +119,8 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 		origin.ID = event.CommandID{}
 	}
 	cmd := &chat.RecordRead{What: string(ask.Route.Right), Filter: question, Items: x.Items}
-	if len(x.excerpts) > 0 {
-		cmd.Excerpts = &x.excerpts
+	if len(x.Excerpts) > 0 {
+		cmd.Excerpts = &x.Excerpts
 	}
 	state := a.Pool.State()
 	if state.Uses(event.Format03) {

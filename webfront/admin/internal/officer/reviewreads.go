@@ -96,7 +96,11 @@ func readOfQueue(items []*desk.ItemInContext) core.PendingRead {
 	scope, query := event.Disclosure{Details: true}, url.Values{}
 	var shown []event.Hit
 	var ids []event.ReviewItem
+	var quoted []event.FileID
 	for _, item := range items {
+		if item.File != nil && len(item.Texts) > 0 && !slices.Contains(quoted, item.File.ID) {
+			quoted = append(quoted, item.File.ID)
+		}
 		query.Add("item", item.Item)
 		ids = append(ids, item.ID())
 		shown = append(shown, desk.Shown(item.RoomID, item.Messages())...)
@@ -107,7 +111,9 @@ func readOfQueue(items []*desk.ItemInContext) core.PendingRead {
 	}
 	shown = withoutRepeats(shown)
 	scope.Messages = len(shown) > 0
-	return core.PendingRead{Scope: scope, Question: "/review/context?" + query.Encode(), Shown: &shown, Items: &ids}
+	return core.PendingRead{
+		Scope: scope, Question: "/review/context?" + query.Encode(), Shown: &shown, Items: &ids, Excerpts: quoted,
+	}
 }
 
 func withoutRepeats(messages []event.Hit) []event.Hit {

@@ -65,12 +65,13 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 	if err != nil || c.Imported || !d.State.ReadFilesAt(c.Upload) {
 		return out, err
 	}
-	found, err := PoliciesOfFile(d.State, c.Uploader, c.Room).judge(c.Outcome, &c.Matches)
+	uploader, _ := d.State.Author(c.Uploader, c.UploadedAt)
+	found, err := PoliciesOfFile(d.State, uploader, c.Room).judge(c.Outcome, &c.Matches)
 	if err != nil {
 		return rules.Decision{}, err
 	}
 	if len(found.matches) > 0 {
-		out.Events = append(out.Events, d.recordFile(&found, c.Uploader, c.Room, c.File))
+		out.Events = append(out.Events, d.recordFile(&found, uploader, c.Room, c.File))
 	}
 	return out, nil
 }
