@@ -121,7 +121,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
 	}
-	if errors.Is(err, disclosure.ErrGrown) {
+	if errors.Is(err, disclosure.ErrGrown) || errors.Is(err, disclosure.ErrNeedsFormat07) { // it has just happened
 		return lacks, chat.Refuse(chat.CodeUnavailable, "%v: try again", err)
 	}
 	if err != nil {
@@ -208,7 +208,14 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	messages := p.messagesOf(c, q, salted)
 	messages.tellLeftOut(ctx, q)
 	if q.RevealedKinds != nil && !p.knows07(q) {
-		if *q.RevealedKinds, err = messages.revealedKinds(ctx); err != nil {
+		*q.RevealedKinds, err = messages.revealedKinds(ctx)
+		// No earlier verifier knows such an event, so the recipient loses nothing by the newer format.
+		if errors.Is(err, disclosure.ErrNeedsFormat07) && q.Version < adminapi.CaseVersion07 {
+			q.Tell("this export needs parley-verify 0.7, because " + err.Error())
+			q.Version, *q.RevealedKinds = adminapi.CaseVersion07, nil
+			return p.find(ctx, q)
+		}
+		if err != nil {
 			return nil, false, err
 		}
 	}

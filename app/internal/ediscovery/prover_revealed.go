@@ -9,8 +9,8 @@ import (
 	"parley/log/event"
 )
 
-// revealedKinds returns the kinds of the selected events that only the format of 0.7 would leave out or seal. It
-// refuses, before anything is written, an export that must not have one of them.
+// revealedKinds returns the kinds of the selected events that only the format of 0.7 would leave out or seal. The
+// error is disclosure.ErrNeedsFormat07 if the export must not have one of them.
 func (m *caseMessages) revealedKinds(ctx context.Context) (kinds []string, err error) {
 	omission := disclosure.OmissionOf(m.Case)
 	if len(omission.Concerns()) == 0 {

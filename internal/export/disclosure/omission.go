@@ -1,12 +1,13 @@
 package disclosure
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
 	"parley/compliance"
 	"parley/internal/export/omission"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // OmissionOf returns what a case leaves out if its reader knows the format of 0.7.
@@ -20,14 +21,16 @@ func OmissionOf(c *compliance.Case) *omission.Omission {
 	})
 }
 
-// CheckEarlierFormat refuses a case in a format before 0.7, if it selects an event that it must leave out.
+// ErrNeedsFormat07 says that a case in an earlier format selects an event that it must leave out.
+var ErrNeedsFormat07 = errors.New("only the format of 0.7 can leave out an event that reveals a legal hold, " +
+	"supervision or a withheld room")
+
+// CheckEarlierFormat returns ErrNeedsFormat07 if a case must leave out a selected event.
 func CheckEarlierFormat(c *compliance.Case, o *omission.Omission, selected *event.Envelope) error {
 	if !o.Insists(selected) || IsReadingInShownRoom(c, selected) {
 		return nil
 	}
-	return chat.Refuse(chat.CodeConflict, "cannot export in an earlier format: it cannot leave out event %d (%s), "+
-		"which can reveal a legal hold or a withheld room. Export with parley 0.7 and without --for-verifier or "+
-		"--earlier-form, or give version=7 in the API", selected.Offset, selected.Kind())
+	return fmt.Errorf("%w (%s)", ErrNeedsFormat07, selected.Kind())
 }
 
 // IsReadingInShownRoom reports whether an event records the reading of a file whose room a case does not withhold. It

@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -43,9 +42,9 @@ func (r *textRoom) checkExports() {
 		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
 			return k.Exported == textkinds.Always
 		})
-		earlier := r.officer.Send("GET /case/zip?version=6&" + query + withoutMatches)
-		if earlier.Status != http.StatusConflict { // it selects the terms of a hold
-			r.t.Errorf("%s for parley-verify 0.6 has the status %d", query+withoutMatches, earlier.Status)
+		earlier := r.officer.Must("GET /case/zip?version=6&%s%s", query, withoutMatches).Text
+		if strings.Contains(pooltest.ZipContents(r.t, earlier, ""), wordOf(textkinds.HoldTerms)) {
+			r.t.Errorf("%s for parley-verify 0.6 reveals the terms of a hold", query+withoutMatches)
 		}
 	}
 }
@@ -135,11 +134,17 @@ func TestEarlierFormatsNeverRevealTheMatterOfAHold(t *testing.T) {
 	}
 	planters[textkinds.HoldTerms](r, "zebra")
 	for _, query := range queries {
-		for _, path := range []string{"/case", "/case/zip"} {
-			got := r.officer.Send("GET " + path + "?format=jsonl" + query)
-			if got.Status != http.StatusConflict || !strings.Contains(got.Text, "give version=7") {
-				t.Errorf("%s with %s: %d %.200q", path, query, got.Status, got.Text)
-			}
+		r.officer.Must("GET /case?format=jsonl%s", query)
+		got := r.officer.Must("GET /case/zip?format=jsonl%s", query)
+		if !strings.Contains(fmt.Sprint(got.Header), "this export needs parley-verify 0.7") {
+			t.Errorf("%s has no warning: %v", query, got.Header)
+		}
+		if strings.Contains(pooltest.ZipContents(t, got.Text, ""), "zebra") {
+			t.Errorf("%s reveals the terms", query)
+		}
+		checked := verdictOn(pooltest.Unzip(t, got.Text), r.pool.ReadFile(publicKeyFile))
+		if checked.Result == verdict.NotProven {
+			t.Errorf("%s: %+v", query, checked)
 		}
 	}
 	for _, query := range []string{"user=bob&version=6", "room=Desk", "version=7"} {

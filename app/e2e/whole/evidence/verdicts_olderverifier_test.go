@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"io/fs"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -84,9 +83,8 @@ func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
 	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice"))
 	checkAll(true)
 
-	out := filepath.Join(t.TempDir(), "refused.zip")
-	refused := r.pool.Run("case", "export", "--withhold-room", "Desk", "--for-verifier", "0.6", "--out", out)
-	if refused.OK() || !strings.Contains(refused.Stderr, "(file_read)") {
-		t.Errorf("the export would name a file of the withheld room: %v", refused)
+	_, said := s.zipByCommand("case export --withhold-room Desk --for-verifier 0.6")
+	if !strings.Contains(said, "this export needs parley-verify 0.7") || !strings.Contains(said, "(file_read)") {
+		t.Errorf("the export would name a file of the withheld room:\n%s", said)
 	}
 }
