@@ -181,7 +181,8 @@ func TestDesk(t *testing.T) {
 		"Removed 1 messageWhy: a secret", "Downloaded a fileWhy: Inquiry 7",
 		"Changed the category “General”, which keeps messages for 3000 days, and lets nobody erase them for 2000 daysWhy: new rules", "Hid 1 message from usersWhy: rude",
 		"Set the hold “Zeppelin” on the messages of Alice, BobWhy: Inquiry 7",
-		"Searched messages for “Zeppelin”Why: Inquiry 7", "Read a conversationWhy: Inquiry 7"} {
+		"Searched messages for “Zeppelin”, also in the contents of filesWhy: Inquiry 7",
+		"Read a conversationWhy: Inquiry 7"} {
 		isWanted := func(row string) bool { return row == want || strings.HasPrefix(row, want+"Via: console sign-in") }
 		if !slices.ContainsFunc(did, isWanted) {
 			t.Errorf("the activity lacks %q: %q", want, did)

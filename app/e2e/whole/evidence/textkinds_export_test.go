@@ -59,6 +59,7 @@ func TestEveryKindOfTextInCulledExports(t *testing.T) {
 	for _, query := range []string{
 		"format=jsonl" + withhold, "format=csv&selected_only=true" + withhold, "format=jsonl" + everyMessage,
 	} {
+		query += "&option=files%3Dfalse" // a file has the word of the text that was read from it
 		zipped := r.officer.Must("GET /case/zip?%s", query).Text
 		if got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile)); got.Result != verdict.Proven {
 			t.Errorf("%s: %+v", query, got)
