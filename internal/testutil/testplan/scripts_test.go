@@ -168,7 +168,8 @@ func skipConditions(decl ast.Node) []symbol {
 // unmetConstraints returns the build constraints that keep tests of a package out of every run on Linux.
 func unmetConstraints(p *pkg, scripts string) []string {
 	isSet := func(tag string) bool {
-		return tag == "linux" || tag == "unix" || strings.Contains(scripts, "-tags "+tag+" ./"+p.dir+"\n")
+		isOfCI := slices.Contains([]string{"linux", "unix", "amd64"}, tag)
+		return isOfCI || strings.Contains(scripts, "-tags "+tag+" ./"+p.dir+"\n")
 	}
 	var unmet []string
 	for _, file := range p.testFiles {

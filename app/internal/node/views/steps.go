@@ -181,7 +181,7 @@ func (v *Views) measureLags() {
 	}
 }
 
-// SearchLag returns how many events the slower search index is behind, unless that is because it yields to users.
+// SearchLag returns how many events the slowest search index is behind, unless that is because it yields to users.
 func (v *Views) SearchLag() (lag uint64) {
 	for _, r := range v.Search.Runners() {
 		if !r.Yielding() {

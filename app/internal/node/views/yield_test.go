@@ -69,9 +69,11 @@ func TestYieldingSearchIndexCausesNoWarning(t *testing.T) {
 		l.Add(slices.Repeat([]event.Draft{read}, 200)...)
 	}
 	v := openTestNode(t, l, t.TempDir())
-	rooms, messages := v.Search.Runners()[0], v.Search.Runners()[1]
-	if err := rooms.WaitFor(t.Context(), l.Head().Offset); err != nil {
-		t.Fatal(err)
+	rooms, messages, files := v.Search.Runners()[0], v.Search.Runners()[1], v.Search.Runners()[2]
+	for _, other := range []*projections.Runner{rooms, files} {
+		if err := other.WaitFor(t.Context(), l.Head().Offset); err != nil {
+			t.Fatal(err)
+		}
 	}
 	expectReport := func(want bool) {
 		v.measureLags()
