@@ -136,11 +136,11 @@ func (c *canaries) settle() {
 // left waits for the erasure, and checks that just some marks are still in the node.
 func (c *canaries) left(step string, fields ...string) {
 	c.t.Helper()
-	head := c.n.log.Head().Offset
-	until(c.t, "the erasure", func() bool { return c.n.log.Erased() >= head })
-	if err := c.n.files.Removed(c.t.Context()); err != nil {
+	if err := c.n.files.Removed(c.t.Context()); err != nil { // the removal of a file erases its text
 		c.t.Fatal(err)
 	}
+	head := c.n.log.Head().Offset
+	until(c.t, "the erasure", func() bool { return c.n.log.Erased() >= head })
 	if _, err := c.n.files.Clean(c.t.Context(), time.Now().Add(time.Hour), c.n.log.Head().Offset); err != nil {
 		c.t.Fatal(err)
 	}
