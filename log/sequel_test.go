@@ -116,7 +116,7 @@ func TestRunsAndTheCacheHoldFewTextsOfFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close() //nolint:errcheck // in memory
+	defer l.Close()
 	var c chain
 	var records []Record
 	for i := range files {

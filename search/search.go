@@ -175,7 +175,8 @@ func (s *Search) Close() error {
 func (s *Search) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{
 		projections.NewCollector("parley_search", "index", s.Runners),
-		&documents{s: s, desc: prometheus.NewDesc("parley_search_documents", "Rooms, messages or files in the index.", []string{"index"}, nil)},
+		&documents{s: s, desc: prometheus.NewDesc("parley_search_documents", "Rooms, messages or files in the index.",
+			[]string{"index"}, nil)},
 	}
 }
 

@@ -90,7 +90,8 @@ func TestSupervisionReportCountsFiles(t *testing.T) {
 	upload(ravi, event.FileScan)
 	upload(ravi, "")
 	d.commit(draft(nora, notes, &event.FileUploaded{File: "0aa0a000-0000-4000-8000-00000000000f"})) // not supervised
-	d.report(allTime, "The contents of files are never matched")                                    // as parley-verify 0.6 expects
+	// parley-verify 0.6 expects this sentence.
+	d.report(allTime, "The contents of files are never matched")
 	info := event.ContentPolicyInfo{
 		Action: event.ActionFlag, Terms: list("ALL"), Files: true, Unreadable: event.UnreadableFlag,
 	}

@@ -41,7 +41,7 @@ type File struct {
 	Removed event.Offset `wire:"13"` // of the removal; 0: it exists
 	Dropped bool         `wire:"15"` // no message of its room has it, but one had it, or may have had it
 
-	Imported bool              `wire:"16"` // it came from an export file or another product, and no user uploaded it here
+	Imported bool              `wire:"16"` // it came from an export file or another product
 	Outcome  event.FileOutcome `wire:"17"` // of reading its contents; event.FileWaiting while Read is 0
 	Read     event.Offset      `wire:"18"` // of its FileRead
 	Matched  event.Offset      `wire:"19"` // of the ContentMatched about its contents; 0: there is none

@@ -1459,7 +1459,7 @@ components:
           description: 'instead of terms: a text or CSV file, in base64'
           type: string
         unreadable:
-          description: 'with files: allow, flag or block one that cannot be read'
+          description: 'with files: allow, flag or block an unreadable one'
           type: string
         user:
           description: 'accounts, groups, units or domains; none: everybody'
@@ -3355,7 +3355,7 @@ components:
         file:
           allOf:
             - $ref: '#/components/schemas/ReviewFile'
-          description: whose contents are under review; not if its upload was blocked
+          description: whose contents are under review, unless it was blocked
         item:
           description: its id, such as 1-4711
           type: string

@@ -88,8 +88,7 @@ func (x *removal) resolveHolds(ctx context.Context) error {
 }
 
 // hits implements traces.Hits: it searches again, in the rooms that have a hold or a shortest retention.
-func (x *removal) hits(ctx context.Context, query event.Query, inFiles bool, before event.Offset,
-) (out []event.RoomID, err error) {
+func (x *removal) hits(ctx context.Context, query event.Query, before event.Offset) (out []event.RoomID, err error) {
 	if x.keeping == nil {
 		x.keeping = []event.RoomID{}
 		for room := range x.s.Rooms() {
@@ -105,7 +104,7 @@ func (x *removal) hits(ctx context.Context, query event.Query, inFiles bool, bef
 	if err := sel.AsSearch(ctx, x.a.core.Desk()); err != nil {
 		return nil, err
 	}
-	if inFiles && sel.Typed != nil {
+	if traces.SearchesFiles(ctx) && sel.Typed != nil {
 		if sel.InFiles, err = x.a.core.Desk().SearchFiles(ctx, query); err != nil {
 			return nil, err
 		}

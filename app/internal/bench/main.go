@@ -16,7 +16,7 @@
 //	parley-bench newnode     time, memory and disk for a node that begins with an empty disk; baseline: the other nodes
 //	parley-bench movein      the move from a generated Persistent Chat database while people post; baseline: reading its file, and no import
 //	parley-bench ldap        time and CPU time of runs of a company's LDAP directory; baseline: only reading it
-//	parley-bench files       time until a document is searchable; p99 of posts while earlier files are read, and without
+//	parley-bench files       time until a document is searchable; p99 of posts while earlier files are read
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //	parley-bench console     time for the requests of each page of the console, in that company; baseline: a request that reads nothing

@@ -32,7 +32,7 @@ type ContentPolicyChange struct {
 	Operators  *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase  *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
 	Files      *bool         `json:"files,omitempty" doc:"also check the contents of uploaded files"`
-	Unreadable *string       `json:"unreadable,omitempty" doc:"with files: allow, flag or block one that cannot be read"`
+	Unreadable *string       `json:"unreadable,omitempty" doc:"with files: allow, flag or block an unreadable one"`
 	User       *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
 	Category   *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
 	Notice     *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`

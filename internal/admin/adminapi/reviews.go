@@ -64,7 +64,7 @@ type ReviewDetails struct {
 	Matches     []ReviewMatch `json:"matches"`
 	Report      *ReviewReport `json:"report,omitempty"`
 
-	File   *ReviewFile       `json:"file,omitempty" doc:"whose contents are under review; not if its upload was blocked"`
+	File   *ReviewFile       `json:"file,omitempty" doc:"whose contents are under review, unless it was blocked"`
 	Unread event.FileOutcome `json:"unread,omitempty" doc:"why a file was not read completely, if a policy objects"`
 
 	MayHide       bool   `json:"may_hide,omitempty" doc:"the caller can hide the message from users"`

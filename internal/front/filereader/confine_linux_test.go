@@ -38,7 +38,7 @@ func init() {
 	if os.Args[0] == parentOfChild {
 		reader := faultyReader()
 		reader.limits.Idle = time.Hour
-		reader.Read(context.Background(), os.Stdin, "", true)
+		_, _ = reader.Read(context.Background(), os.Stdin, "", true) // the test kills this process meanwhile
 		os.Exit(0)
 	}
 }
@@ -248,16 +248,19 @@ func TestChildDiesWithItsParent(t *testing.T) {
 	if err := parent.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer parent.Wait()
-	defer parent.Process.Kill()
+	t.Cleanup(func() {
+		_ = parent.Process.Kill() // usually it has ended
+		_ = parent.Wait()
+	})
 	child := awaitConfinedChild(t, parent.Process.Pid)
-	parent.Process.Kill()
+	if err := parent.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
 	for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(10 * time.Millisecond) {
 		if status, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", child)); err != nil ||
 			strings.Contains(string(status), ") Z") {
 			return
 		}
 	}
-	unix.Kill(child, unix.SIGKILL)
-	t.Error("the child has outlived its parent")
+	t.Errorf("the child has outlived its parent; killing it: %v", unix.Kill(child, unix.SIGKILL))
 }

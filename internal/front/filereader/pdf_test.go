@@ -71,7 +71,7 @@ func deflated(content string, times int) string {
 	var packed bytes.Buffer
 	packer, _ := zlib.NewWriterLevel(&packed, zlib.BestSpeed)
 	for chunk := []byte(content); times > 0; times-- {
-		packer.Write(chunk)
+		_, _ = packer.Write(chunk) // into memory
 	}
 	packer.Close()
 	return stream("/Filter /FlateDecode", packed.String())

@@ -83,10 +83,10 @@ func TestDocumentThatUnpacksToAGigabyte(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	io.WriteString(part, `<document><body><p><r><t>`)
+	_, _ = io.WriteString(part, `<document><body><p><r><t>`) // Close reports an error
 	chunk := bytes.Repeat([]byte("a"), 1<<20)
 	for range 1 << 10 {
-		part.Write(chunk)
+		_, _ = part.Write(chunk)
 	}
 	if err := archive.Close(); err != nil {
 		t.Fatal(err)

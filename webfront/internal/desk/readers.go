@@ -31,7 +31,7 @@ const (
 // Reader is somebody who got something in one way, under one purpose.
 type Reader struct {
 	Actor
-	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console"`
+	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console"` //nolint:lll // a tag cannot be split
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`

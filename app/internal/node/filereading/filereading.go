@@ -178,7 +178,8 @@ func (w *worker) readOne(ctx context.Context, file *files.File) error {
 func (w *worker) record(ctx context.Context, file *files.File, result filetext.Result) (err error) {
 	command := chatcmd.RecordFileRead{
 		File: file.ID, Upload: file.Offset, Room: file.Room, Uploader: file.By, UploadedAt: file.At,
-		Imported: file.Imported, Reader: filetext.Version, Outcome: event.FileOutcome(result.Outcome), Text: result.Text,
+		Imported: file.Imported, Reader: filetext.Version,
+		Outcome: event.FileOutcome(result.Outcome), Text: result.Text,
 	}
 	for range mostAttempts {
 		if err = w.submitIfUnread(ctx, command); !errors.Is(err, chat.ErrConflict) {

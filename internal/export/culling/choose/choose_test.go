@@ -194,7 +194,8 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		if got := all.fates(result.Plan); got != want || (len(result.Quoting) == 1) != c.want {
 			t.Errorf("%+v after %+v: %s, want %s; quoting: %v", c.later, c.withheld, got, want, result.Quoting)
 		}
-		if reason := result.Plan.Reason(4); c.want && !strings.HasSuffix(reason, "withheld message of event 1: advice") {
+		reason := result.Plan.Reason(4)
+		if c.want && !strings.HasSuffix(reason, "withheld message of event 1: advice") {
 			t.Errorf("%+v has the reason %q", c.later, reason)
 		}
 	}

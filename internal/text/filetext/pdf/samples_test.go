@@ -2,6 +2,7 @@ package pdf
 
 import (
 	"encoding/json"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -93,7 +94,7 @@ func expectedOfSample(t *testing.T, path string, byName map[string]string) (kind
 	name := filepath.Base(path)
 	if strings.HasSuffix(name, ".pdf") {
 		output, err := exec.Command("pdftotext", path, "-").Output()
-		if _, refused := err.(*exec.ExitError); err != nil && !refused {
+		if _, refused := errors.AsType[*exec.ExitError](err); err != nil && !refused {
 			t.Fatal(err)
 		}
 		return "PDF, against pdftotext", string(output)

@@ -119,7 +119,7 @@ func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, run
 	p.holds, p.run = &holdings{s: s, rows: rows}, run
 	p.pending = pending{since: s.At(), holds: s.KeepEpoch(), reviews: map[event.RoomID]event.Offset{}}
 	protectedRooms := sync.OnceValues(p.holds.protectedRooms)
-	p.hits = func(context.Context, event.Query, bool, event.Offset) ([]event.RoomID, error) {
+	p.hits = func(context.Context, event.Query, event.Offset) ([]event.RoomID, error) {
 		return protectedRooms()
 	}
 	p.coverQuestion = f.protection(p.holds, p.hits)

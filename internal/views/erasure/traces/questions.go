@@ -161,9 +161,15 @@ type Quotes struct {
 	occasion    textkinds.Erasure     // decides which kinds of notes go
 }
 
-// Hits returns the rooms in which a query finds a message from before an offset, with inFiles also by the contents of
-// its files. It may leave out those that keep nothing.
-type Hits func(ctx context.Context, query event.Query, inFiles bool, before event.Offset) ([]event.RoomID, error)
+// Hits returns the rooms in which a query finds a message from before an offset. If SearchesFiles, the contents of
+// its files count too. It may leave out the rooms that keep nothing.
+type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
+
+type inFilesKey struct{}
+
+// SearchesFiles reports whether a call of Hits is for a search that looked into the contents of files. That is in the
+// context because released programs can implement Hits, so its parameters cannot change.
+func SearchesFiles(ctx context.Context) bool { return ctx.Value(inFilesKey{}) == true }
 
 // Kept counts the searches that keep their words because of a legal hold or a minimum retention.
 type Kept struct{ Held, Young int }
@@ -327,7 +333,7 @@ func (f *Finder) protection(holds *holdings, hits Hits,
 			return nil, err
 		}
 		if unlisted {
-			more, err := hits(ctx, asked.query(), asked.inFiles, o)
+			more, err := hits(context.WithValue(ctx, inFilesKey{}, asked.inFiles), asked.query(), o)
 			if err != nil {
 				return nil, err
 			}
