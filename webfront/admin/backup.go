@@ -61,7 +61,7 @@ func (a *API) backup(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	scope := event.Everything()
-	scope.Files = files != nil
+	scope.Files = files != nil || a.Pool.State().Uses(event.Format07) // the log then has the texts of files
 	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
