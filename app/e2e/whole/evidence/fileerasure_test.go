@@ -117,6 +117,9 @@ func TestRemovalErasesSearchesThatQuoteAFile(t *testing.T) {
 	r.officer.Must("GET /case/zip?filter=owl&format=csv")
 	r.as(r.bob, "GET /messages?text=invoice") // it was not about files, and quotes nothing
 	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
+	pooltest.Until(t, "the removal of the file", func() bool {
+		return !slices.Contains(r.kindsWith("998877"), textkinds.FileContents)
+	})
 	for _, word := range []string{"998877", "falcon", "kestrel", "owl"} {
 		r.wantKept(word, 0)
 	}

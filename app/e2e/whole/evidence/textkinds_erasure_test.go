@@ -121,7 +121,7 @@ func TestProofsAndFeedsOutlastUserErase(t *testing.T) {
 		r.checkProven(name, zipped)
 	}
 	for _, kind := range textkinds.All() {
-		if goes(kind) {
+		if goes(kind) && kind.Exported != textkinds.NotExported {
 			pooltest.Until(t, kind.Name+" in the archive", func() bool {
 				return len(diskscan.Find(t, archive, wordsByKind())[kind.Name]) > 0
 			})
