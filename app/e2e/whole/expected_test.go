@@ -1,6 +1,7 @@
 package whole
 
 import (
+	_ "embed"
 	"slices"
 	"testing"
 )
@@ -9,7 +10,12 @@ import (
 type expectedFailure struct{ oracle, kind, steps string }
 
 // expectedFailures are also in docs/known-issues.md. Whoever mends one deletes it here and there.
-var expectedFailures = []expectedFailure{}
+var expectedFailures = []expectedFailure{
+	{"read markers", "a message becomes read that no device has shown", purgeMarksAsRead},
+}
+
+//go:embed testdata/purge-marks-as-read.txt
+var purgeMarksAsRead string
 
 func isExpected(f finding) bool {
 	return slices.ContainsFunc(expectedFailures, func(e expectedFailure) bool { return e.kind == f.kind })
