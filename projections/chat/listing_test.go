@@ -78,6 +78,28 @@ func TestListing(t *testing.T) {
 	s.checkRows()
 }
 
+// An expired message is not unread, even if a legal hold keeps it in the room.
+func TestHeldExpiredMessageIsNotUnread(t *testing.T) {
+	p, categoryID := demoPool(t, "alice", "bob", "carol")
+	s := &scene{p, t, categoryID}
+	hall := s.make(event.RoomInfo{Name: "Hall"},
+		give(user("alice"), member), give(user("bob"), member), give(user("carol"), member))
+	first := s.say("alice", hall, 1)[0]
+	s.say("carol", hall, 1)
+	last := s.say("alice", hall, 1)[0]
+	past := s.now
+	s.now += 2 * 24 * 3600e9
+	s.say("carol", hall, 1)
+	s.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Authors: []event.Principal{user("carol")}}})
+	category, _ := s.s.Category(categoryID)
+	category.Info.RetentionDays = 1
+	s.must(admin, &ChangeCategory{ID: categoryID, Info: category.Info})
+	s.must(admin, &PurgeMessages{Room: hall, First: first, Last: last, Until: past})
+	if unread := s.unread("bob", hall); unread != 1 {
+		t.Errorf("%d messages are unread, want only the one that has not expired", unread)
+	}
+}
+
 // Removed messages are not unread, however many there are. One whose text is replaced still is.
 func TestRemovedIsNotUnread(t *testing.T) {
 	p, g := demoPool(t, "alice", "bob")

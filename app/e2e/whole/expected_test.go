@@ -1,7 +1,6 @@
 package whole
 
 import (
-	_ "embed"
 	"slices"
 	"testing"
 )
@@ -10,12 +9,7 @@ import (
 type expectedFailure struct{ oracle, kind, steps string }
 
 // expectedFailures are also in docs/known-issues.md. Whoever mends one deletes it here and there.
-var expectedFailures = []expectedFailure{
-	{"read markers", "a message becomes read that no device has shown", purgeMarksAsRead},
-}
-
-//go:embed testdata/purge-marks-as-read.txt
-var purgeMarksAsRead string
+var expectedFailures = []expectedFailure{}
 
 func isExpected(f finding) bool {
 	return slices.ContainsFunc(expectedFailures, func(e expectedFailure) bool { return e.kind == f.kind })

@@ -124,6 +124,7 @@ func (s *State) removedBy(e *event.Envelope) (runs [][2]uint64) {
 		}
 	case *event.MessagesPurged:
 		// If the range ends with an expired message that was posted here, all posted ones before it have expired too.
+		// Those that a legal hold keeps stay in the room, but are no longer unread.
 		last := v.Last.MessageID
 		imported := slices.ContainsFunc(r.Imports(last-1), func(run [2]uint64) bool { return run[0] <= last })
 		if v.Days != 0 && !imported && s.HoldTable.Trail(e.Room).Last.MessageID != last {
