@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/internal/testutil/suite"
@@ -115,9 +116,9 @@ func flip(open Open, whole map[string]string, path string, at, bit int, o log.Op
 		return "damage", mustBeDamage("open", err)
 	}
 	defer func() {
-		// Closing a damaged store may report the damage again.
-		if e := l.Close(); e != nil && outcome != "damage" {
-			err = errors.Join(err, fmt.Errorf("close: %w", e))
+		// Closing reports damage again. It is the first to do so if only a compaction has read the damaged block.
+		if closeErr := l.Close(); closeErr != nil && outcome != "damage" && !pebble.IsCorruptionError(closeErr) {
+			err = errors.Join(err, fmt.Errorf("close: %w", closeErr))
 		}
 	}()
 	verified := l.Verify(context.Background(), 0, 0, nil)

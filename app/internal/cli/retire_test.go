@@ -33,6 +33,9 @@ func proveAfterRetirement(t *testing.T, dir string, key note.Verifier) {
 	}
 	feed(0, "set", "old", "--adapter", "jsonl", "--option", "dir="+archive, "--every", "0s")
 	first := awaitDelivery(0)
+	for first.LastFile == "" { // a delivery with nothing to write has no file
+		first = awaitDelivery(first.Offset)
+	}
 	date := time.Now().UTC().Format(time.RFC3339Nano)
 	feed(0, "set", "old", "--every", "1s")
 	awaitDelivery(awaitDelivery(0).Revision - 1)
