@@ -65,7 +65,7 @@ type MessagesShown struct {
 	// Items are the review items that were displayed. With a report Shown is empty, to protect the reporter.
 	Items []ReviewItem `wire:"2" json:",omitempty" since:"v0.5" siem:"send"`
 	// Excerpts are the files of which the administrator got an excerpt. Shown may be empty then.
-	Excerpts []FileID `wire:"3" json:",omitempty" since:"v0.7" siem:"send"`
+	Excerpts []FileHit `wire:"3" json:",omitempty" since:"v0.7" siem:"send"`
 }
 
 func (*MessagesShown) traits() KindTraits {

@@ -78,6 +78,7 @@ const (
 	KindHoldExported          Kind = 79
 	KindFileRead              Kind = 80
 	KindFileReadingSet        Kind = 81
+	KindFilesUnlinked         Kind = 82
 	KindSigningKeyRotated     Kind = 84
 	KindPoolRecovered         Kind = 85
 	KindFormatRaised          Kind = 86
@@ -233,6 +234,7 @@ var declaredKinds = []row{
 	rowOf[HoldExported](),
 	rowOf[FileRead](),
 	rowOf[FileReadingSet](),
+	rowOf[FilesUnlinked](),
 	rowOf[SigningKeyRotated](),
 	rowOf[PoolRecovered](),
 	rowOf[FormatRaised](),
@@ -526,6 +528,9 @@ func (*FileRead) Kind() Kind { return KindFileRead }
 
 // Kind implements Event.
 func (*FileReadingSet) Kind() Kind { return KindFileReadingSet }
+
+// Kind implements Event.
+func (*FilesUnlinked) Kind() Kind { return KindFilesUnlinked }
 
 // Kind implements Event.
 func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
@@ -1324,6 +1329,12 @@ func (m *FileDownloaded) code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Extension)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *FileHit) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Str(c, 2, &m.File)
+}
+
 func (m *FileRead) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.File)
 	wire.Uint(c, 2, &m.Upload)
@@ -1359,6 +1370,11 @@ func (m *FileUploaded) code(c *wire.Coder) {
 
 func (m *FilesRemoved) code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.Files, (*FileRef).Code)
+}
+
+func (m *FilesUnlinked) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ForRoom)
+	wire.Subs(c, 2, &m.Files, (*UnlinkedFile).Code)
 }
 
 func (m *FormatRaised) code(c *wire.Coder) {
@@ -1592,7 +1608,7 @@ func (m *MessagesPurged) code(c *wire.Coder) {
 func (m *MessagesShown) code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.Shown, (*Hit).Code)
 	wire.Subs(c, 2, &m.Items, (*ReviewItem).Code)
-	wire.Strs(c, 3, &m.Excerpts)
+	wire.Subs(c, 3, &m.Excerpts, (*FileHit).Code)
 }
 
 func (m *Meta) code(c *wire.Coder) {
@@ -2202,6 +2218,13 @@ func (m *UnitInfo) Code(c *wire.Coder) {
 func (m *UnitRemoved) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Unit)
 	wire.Str(c, 2, &m.Name)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *UnlinkedFile) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.File)
+	wire.Uint(c, 2, &m.LastMessage)
+	wire.Uint(c, 3, &m.LastRemoval)
 }
 
 func (m *UserChanged) code(c *wire.Coder) {

@@ -119,7 +119,8 @@ type ContentMatched struct {
 	Matches []PolicyMatch `wire:"6" hidden:"body"`
 	Text    string        `wire:"7" json:",omitempty" hidden:"body"` // unless the previous event is a message with it
 
-	// File is the file whose contents matched; empty if its upload was blocked. Text has only the passages.
+	// File is the file whose contents matched; empty if its upload was blocked. Text has only the passages, with an
+	// empty line after each but the last. For a blocked upload, the name of the file comes before them in the same way.
 	File FileID `wire:"8" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
 	// Unread is set if a file was flagged or blocked because the pool could not read it completely.
 	Unread FileOutcome `wire:"9" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`

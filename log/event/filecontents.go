@@ -60,3 +60,46 @@ func (*FileReadingSet) traits() KindTraits {
 		Sentence: "Turned {{if .Off}}off{{else}}on{{end}} the reading of the contents of files",
 	}
 }
+
+// FilesUnlinked says with which messages some files have left their room, because an erased message no longer says
+// which files it had. It comes before the FilesRemoved of the files that have a FileRead or a ContentMatched. Meta.Room
+// is empty, as in a FileRead.
+//
+//wiregen:kind 82
+type FilesUnlinked struct {
+	ForRoom RoomID         `wire:"1" hidden:"label"`
+	Files   []UnlinkedFile `wire:"2" hidden:"label"`
+}
+
+// UnlinkedFile names the last message that had a file, and the event that has removed that message. Both are 0 if the
+// file was never posted, or if the pool does not know them.
+type UnlinkedFile struct {
+	File        FileID `wire:"1"`
+	LastMessage Offset `wire:"2"`
+	LastRemoval Offset `wire:"3"`
+}
+
+func (*FilesUnlinked) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.7", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Reveals: RevealsAnyRoom, Sentence: "Noted the last messages of removed files",
+	}
+}
+
+// FileHit names a file of which a search or a review has shown an excerpt. A message in any room can link to it.
+type FileHit struct {
+	Room RoomID `wire:"1" siem:"send"` // to which it was uploaded
+	File FileID `wire:"2" siem:"send"`
+}
+
+// ExcerptsShownBy returns the files of which Meta.By got an excerpt by an event. No other record discloses excerpts.
+func ExcerptsShownBy(e Event) []FileHit {
+	switch v := e.(type) {
+	case *MessageSearched:
+		return v.Excerpts
+	case *MessagesShown:
+		return v.Excerpts
+	}
+	return nil
+}

@@ -79,8 +79,8 @@ type MessageSearched struct {
 	HasFile    bool `json:",omitempty" since:"v0.5"` // only messages with a file were searched
 	Important  bool `json:",omitempty" since:"v0.6"` // only messages with high importance were searched
 
-	Contents bool     `json:",omitempty" since:"v0.7"`             // the contents of files were searched too
-	Excerpts []FileID `json:",omitempty" since:"v0.7" siem:"send"` // the files of which the user got an excerpt
+	Contents bool      `json:",omitempty" since:"v0.7"`             // the contents of files were searched too
+	Excerpts []FileHit `json:",omitempty" since:"v0.7" siem:"send"` // the files of which the user got an excerpt
 }
 
 func (*MessageSearched) traits() KindTraits {
@@ -177,7 +177,7 @@ func (e *MessageSearched) code(c *wire.Coder) {
 	c.Bool(8, &e.HasFile)
 	c.Bool(9, &e.Important)
 	c.Bool(10, &e.Contents)
-	wire.Strs(c, 11, &e.Excerpts)
+	wire.Subs(c, 11, &e.Excerpts, (*FileHit).Code)
 }
 func (e *MessageSearched) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Query.Text) }
 func (e *MessagesRemoved) code(c *wire.Coder) {

@@ -47,7 +47,7 @@ type File struct {
 	Matched  event.Offset      `wire:"19"` // of the ContentMatched about its contents; 0: there is none
 
 	// LastMessage is the message with whose removal the file lost its last one, and LastRemoval is that removal. A
-	// rebuild leaves both 0, because the message is erased.
+	// rebuild finds them in the FilesUnlinked, because the message is erased.
 	LastMessage event.Offset `wire:"20"`
 	LastRemoval event.Offset `wire:"21"`
 }
@@ -146,6 +146,8 @@ func (f *Files) Apply(w projections.Writer, e event.Envelope) error {
 		return t.uploaded(&e, v)
 	case *event.FilesRemoved:
 		return errors.Join(t.gone(&e, v), t.revise(&e))
+	case *event.FilesUnlinked:
+		return t.unlinked(v)
 	case *event.FileRead:
 		return t.read(&e, v)
 	case *event.ContentMatched:

@@ -121,6 +121,17 @@ func (t table) redate(now event.Time) error {
 	return err
 }
 
+// unlinked replaces what this node has seen of the last messages of files, so that all nodes agree.
+func (t table) unlinked(v *event.FilesUnlinked) error {
+	for _, u := range v.Files {
+		err := t.change(v.ForRoom, u.File, func(f *File) { f.LastMessage, f.LastRemoval = u.LastMessage, u.LastRemoval })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (t table) gone(e *event.Envelope, v *event.FilesRemoved) error {
 	for _, r := range v.Files {
 		if err := t.change(e.Room, r.File, func(f *File) { f.Removed = e.Offset }); err != nil {

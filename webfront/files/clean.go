@@ -118,7 +118,11 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 		}
 		c.Files = append(c.Files, event.FileRef{File: f.ID, Offset: f.Offset, Size: f.Size})
 		c.Uploaders = append(c.Uploaders, f.By)
-		c.Texts = append(c.Texts, f.TextEvents()...)
+		if texts := f.TextEvents(); len(texts) > 0 {
+			c.Texts = append(c.Texts, texts...)
+			c.Unlinked = append(c.Unlinked,
+				event.UnlinkedFile{File: f.ID, LastMessage: f.LastMessage, LastRemoval: f.LastRemoval})
+		}
 		if f.Read == 0 || f.Read > revision {
 			c.FilesRevision = revision
 		}

@@ -33,9 +33,15 @@ func CheckEarlierFormat(c *compliance.Case, o *omission.Omission, selected *even
 	return fmt.Errorf("%w (%s)", ErrNeedsFormat07, selected.Kind())
 }
 
-// IsReadingInShownRoom reports whether an event records the reading of a file whose room a case does not withhold. It
-// reveals nothing then, so that an earlier format can have it. Every pool with files has such events.
+// IsReadingInShownRoom reports whether an event records the reading of a file, or the last message of one that was
+// read, in a room that a case does not withhold. It reveals nothing then, so that an earlier format can have it. Every
+// pool with files has such events.
 func IsReadingInShownRoom(c *compliance.Case, e *event.Envelope) bool {
-	read, isReading := e.Event.(*event.FileRead)
-	return isReading && !slices.Contains(c.Withheld, read.ForRoom)
+	switch v := e.Event.(type) {
+	case *event.FileRead:
+		return !slices.Contains(c.Withheld, v.ForRoom)
+	case *event.FilesUnlinked:
+		return !slices.Contains(c.Withheld, v.ForRoom)
+	}
+	return false
 }

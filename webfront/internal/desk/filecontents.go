@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"parley/internal/front/filesearch"
+	"parley/internal/text/excerpt"
 	"parley/log/event"
 	"parley/projections/files"
 	"parley/search"
@@ -45,7 +46,7 @@ func (t *OtherText) FoundBy(in *filesearch.Search) bool {
 }
 
 // AddExcerpts adds excerpts to the hits whose files have the words, and returns these files for the search's record.
-func AddExcerpts(ctx context.Context, hits []SearchHit, in *filesearch.Search) (shown []event.FileID, err error) {
+func AddExcerpts(ctx context.Context, hits []SearchHit, in *filesearch.Search) (shown []event.FileHit, err error) {
 	for i := 0; i < len(hits) && in != nil; i++ {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -54,25 +55,27 @@ func AddExcerpts(ctx context.Context, hits []SearchHit, in *filesearch.Search) (
 		for _, file := range hit.Files {
 			hit.Excerpts = in.AppendExcerpt(hit.Excerpts, file.ID, file.Name)
 		}
-		for _, excerpt := range hit.Excerpts {
-			shown = append(shown, excerpt.File)
+		shown = AppendFileHits(shown, hit.Excerpts, in)
+	}
+	return shown, in.Err()
+}
+
+// AppendFileHits adds the files of some excerpts to the record of a search, each once.
+func AppendFileHits(shown []event.FileHit, excerpts []excerpt.OfFile, in *filesearch.Search) []event.FileHit {
+	for _, e := range excerpts {
+		file, _ := in.File(e.File)
+		if hit := (event.FileHit{Room: file.Room, File: e.File}); !slices.Contains(shown, hit) {
+			shown = append(shown, hit)
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(shown))), in.Err()
+	return shown
 }
 
 // addExcerpts notes who caused an event, if it has shown excerpts of the subject's files.
-func (t *tally) addExcerpts(e *event.Envelope, shown []event.FileID, h how) error {
-	isSubject := func(id event.FileID) bool { return t.files[id] }
+func (t *tally) addExcerpts(e *event.Envelope, shown []event.FileHit, h how) error {
+	isSubject := func(hit event.FileHit) bool { return t.files[hit.File] || t.wholeRoom() && hit.Room == t.ID }
 	isSure := slices.ContainsFunc(shown, isSubject)
-	for i := 0; i < len(shown) && !isSure && t.wholeRoom() && t.Files != nil; i++ {
-		file, _, err := t.Files.Get(shown[i]) // it also knows the room of a removed file
-		if err != nil {
-			return err
-		}
-		isSure = file.Room == t.ID
-	}
-	if isSure || slices.ContainsFunc(shown, func(id event.FileID) bool { return t.possibleFiles[id] }) {
+	if isSure || slices.ContainsFunc(shown, func(hit event.FileHit) bool { return t.possibleFiles[hit.File] }) {
 		h.way, h.perhaps = Excerpt, !isSure
 		t.add(e.By, e.At, h)
 	}

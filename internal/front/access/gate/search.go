@@ -107,8 +107,8 @@ func (s *Search) Record(ask chat.SearchMessages, done func(at event.Offset, hits
 		s.dropLostExcerpts(h)
 		for _, shown := range h.Excerpts {
 			file, _ := s.files.File(shown.File)
-			if !slices.Contains(ask.Excerpts, file.ID) {
-				ask.Excerpts = append(ask.Excerpts, file.ID)
+			if hit := (event.FileHit{Room: file.Room, File: file.ID}); !slices.Contains(ask.Excerpts, hit) {
+				ask.Excerpts = append(ask.Excerpts, hit)
 			}
 			if !slices.Contains(rooms, file.Room) { // so the rules check the right, and the room's readers are known
 				rooms = append(rooms, file.Room)

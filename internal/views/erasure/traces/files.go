@@ -40,20 +40,6 @@ func (f *Finder) file(ctx context.Context, s *chat.State, id event.FileID) (_ fi
 	return list.Get(id)
 }
 
-// roomsOfFiles returns the rooms of some files, which may have been removed.
-func (f *Finder) roomsOfFiles(ctx context.Context, s *chat.State, ids []event.FileID) (rooms []event.RoomID, _ error) {
-	for _, id := range ids {
-		file, _, err := f.file(ctx, s, id)
-		if err != nil {
-			return nil, err
-		}
-		if file.Room != "" {
-			rooms = append(rooms, file.Room)
-		}
-	}
-	return rooms, nil
-}
-
 // addFilesOf adds the texts of a message's files, each file once.
 func (q *Quotes) addFilesOf(ctx context.Context, m *history.Message) error {
 	read, err := q.f.readFilesOf(ctx, q.s, q.room, m)

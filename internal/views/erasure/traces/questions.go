@@ -312,7 +312,7 @@ func (q *Quotes) reachOf(asked event.Offset) (reach, error) {
 	return func(m *piled) bool {
 		if len(shown.Shown)+len(shown.Excerpts) > 0 {
 			return slices.Contains(shown.Shown, event.Hit{Room: q.room, MessageID: m.id}) ||
-				slices.Contains(shown.Excerpts, m.file)
+				slices.ContainsFunc(shown.Excerpts, func(h event.FileHit) bool { return h.File == m.file })
 		}
 		inPeriod := m.at >= limits.Since && (limits.Until == 0 || m.at <= limits.Until)
 		return inRoom && inPeriod && (limits.People.Allows(m.by, m.at) || slices.Contains(limits.Conversations, q.room))
@@ -403,8 +403,9 @@ func (f *Finder) recordedRooms(
 		for _, hit := range shown.Shown {
 			rooms = append(rooms, hit.Room)
 		}
-		ofFiles, err := f.roomsOfFiles(ctx, s, shown.Excerpts)
-		return append(rooms, ofFiles...), false, err
+		for _, hit := range shown.Excerpts {
+			rooms = append(rooms, hit.Room)
+		}
 	}
 	return rooms, false, nil
 }

@@ -78,7 +78,7 @@ func (a *Server) RecordListed(r *http.Request, scope event.Disclosure, shown []e
 }
 
 // RecordExcerpts is RecordListed for an answer that also has excerpts of some files.
-func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown []event.Hit, of []event.FileID) error {
+func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown []event.Hit, of []event.FileHit) error {
 	scope.Messages = len(shown) > 0
 	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown, Excerpts: of})
 }
@@ -98,7 +98,7 @@ type PendingRead struct {
 
 	Items *[]event.ReviewItem // the review items that the answer displays
 
-	Excerpts []event.FileID // the files of which the answer has excerpts
+	Excerpts []event.FileHit // the files of which the answer has excerpts
 }
 
 // SubmitRead writes the record of a read. Most handlers call RecordRead.

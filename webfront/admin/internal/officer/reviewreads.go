@@ -96,10 +96,10 @@ func readOfQueue(items []*desk.ItemInContext) core.PendingRead {
 	scope, query := event.Disclosure{Details: true}, url.Values{}
 	var shown []event.Hit
 	var ids []event.ReviewItem
-	var quoted []event.FileID
+	var quoted []event.FileHit
 	for _, item := range items {
-		if item.File != nil && len(item.Texts) > 0 && !slices.Contains(quoted, item.File.ID) {
-			quoted = append(quoted, item.File.ID)
+		if item.File != nil && len(item.Texts) > 0 {
+			quoted = append(quoted, event.FileHit{Room: item.RoomID, File: item.File.ID})
 		}
 		query.Add("item", item.Item)
 		ids = append(ids, item.ID())

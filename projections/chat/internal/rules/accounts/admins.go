@@ -37,7 +37,7 @@ type RecordRead struct {
 
 	Items *[]event.ReviewItem // the review items that are displayed; since format 0.5
 
-	Excerpts *[]event.FileID // the files of which excerpts are shown; since format 0.7
+	Excerpts *[]event.FileHit // the files of which excerpts are shown; since format 0.7
 }
 
 func (m *RecordRead) Code(c *wire.Coder) {
@@ -58,7 +58,9 @@ func (m *RecordRead) Code(c *wire.Coder) {
 	wire.Optional(c, 15, &m.Items, func(items *[]event.ReviewItem, c *wire.Coder) {
 		wire.Subs(c, 1, items, (*event.ReviewItem).Code)
 	})
-	wire.Optional(c, 22, &m.Excerpts, func(files *[]event.FileID, c *wire.Coder) { wire.Strs(c, 1, files) })
+	wire.Optional(c, 22, &m.Excerpts, func(files *[]event.FileHit, c *wire.Coder) {
+		wire.Subs(c, 1, files, (*event.FileHit).Code)
+	})
 }
 
 // RecordRefusal records that a rule has stopped an administrator.

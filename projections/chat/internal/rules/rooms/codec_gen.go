@@ -244,7 +244,7 @@ func (m *SearchMessages) Code(c *wire.Coder) {
 	c.Bool(7, &m.HasFile)
 	c.Bool(8, &m.Important)
 	c.Bool(9, &m.Contents)
-	wire.Strs(c, 10, &m.Excerpts)
+	wire.Subs(c, 10, &m.Excerpts, (*event.FileHit).Code)
 }
 
 func (m *Seen) code(c *wire.Coder) {

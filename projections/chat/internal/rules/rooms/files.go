@@ -70,6 +70,8 @@ type RemoveFiles struct {
 	Texts []event.Offset
 	// FilesRevision is the revision of the list of files from before the sender looked up Texts.
 	FilesRevision event.Offset
+	// Unlinked has the last message of each file that has one of Texts.
+	Unlinked []event.UnlinkedFile
 }
 
 func (m *RemoveFiles) Code(c *wire.Coder) {
@@ -79,6 +81,7 @@ func (m *RemoveFiles) Code(c *wire.Coder) {
 	wire.Strs(c, 4, &m.Uploaders)
 	wire.Subs(c, 5, &m.Texts, func(o *event.Offset, c *wire.Coder) { wire.Uint(c, 1, o) })
 	wire.Uint(c, 6, &m.FilesRevision)
+	wire.Subs(c, 7, &m.Unlinked, (*event.UnlinkedFile).Code)
 }
 
 // MaxFilesRemoved is the maximum number of files in one RemoveFiles.
@@ -246,6 +249,9 @@ func (d Decider) RemoveFiles(c *RemoveFiles) (rules.Decision, error) {
 	events, err := d.eraseTextsOfFiles(c)
 	if err != nil {
 		return rules.Decision{}, err
+	}
+	if len(c.Unlinked) > 0 {
+		events = append(events, d.Draft("", &event.FilesUnlinked{ForRoom: c.Room, Files: c.Unlinked}))
 	}
 	events = append(events, d.Draft(c.Room, &event.FilesRemoved{Files: c.Files}))
 	return rules.Decision{Events: events, Result: rules.Result{Room: c.Room}}, nil

@@ -87,8 +87,8 @@ type SearchMessages struct {
 	HasFile    bool        `wire:"7"` // as in the event; it is recorded since format 0.5
 	Important  bool        `wire:"8"` // the same, since format 0.6
 
-	Contents bool           `wire:"9"`  // as in the event; since format 0.7
-	Excerpts []event.FileID `wire:"10"` // the same
+	Contents bool            `wire:"9"`  // as in the event; since format 0.7
+	Excerpts []event.FileHit `wire:"10"` // the same
 }
 
 // Post decides a message (rules R6 and R14).
