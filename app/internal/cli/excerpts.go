@@ -11,9 +11,12 @@ import (
 )
 
 // excerptsOf returns the files in which a search has found a message, each with its excerpt.
+// What it cannot decode, it returns as the node has sent it.
 func excerptsOf(hit map[string]json.RawMessage) string {
 	var excerpts []excerpt.OfFile
-	_ = json.Unmarshal(hit["excerpts"], &excerpts) // most hits have none
+	if err := json.Unmarshal(hit["excerpts"], &excerpts); err != nil {
+		return string(hit["excerpts"]) // empty for most hits
+	}
 	var parts []string
 	for _, found := range excerpts {
 		parts = append(parts, fmt.Sprintf("%q: %q", found.Name, found.Text))

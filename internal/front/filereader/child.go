@@ -38,7 +38,9 @@ func serveTask(argument string, read readFunc) error {
 	if err := json.Unmarshal([]byte(argument), &job); err != nil {
 		return err
 	}
-	yieldToNode(job.Niceness)
+	if err := yieldToNode(job.Niceness); err != nil {
+		return err
+	}
 	content, err := os.Stdin.Stat()
 	if err != nil {
 		return err

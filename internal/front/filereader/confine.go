@@ -1,6 +1,7 @@
 package filereader
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -14,12 +15,15 @@ import (
 )
 
 // yieldToNode lowers the priority of this process, and makes it the first to be killed for lack of memory.
-func yieldToNode(niceness int) {
+func yieldToNode(niceness int) error {
 	// A signal to stop is meant for the node, which then ends its child. It must not make the file count as failed.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM)
-	// The child is alone in its process group, which reaches all its threads. The call fails if the node is even nicer.
-	_ = unix.Setpriority(unix.PRIO_PGRP, os.Getpid(), niceness)
+	// The child is alone in its process group, which reaches all its threads. EACCES says that the node is even nicer.
+	if err := unix.Setpriority(unix.PRIO_PGRP, os.Getpid(), niceness); err != nil && !errors.Is(err, unix.EACCES) {
+		return fmt.Errorf("lower the priority: %w", err)
+	}
 	preferForOOMKiller()
+	return nil
 }
 
 // confine sets the limits of this process, and takes away its access to everything but its standard files.

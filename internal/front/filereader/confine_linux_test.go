@@ -243,6 +243,14 @@ func TestChildYieldsAndEndsWithItsContext(t *testing.T) {
 	}
 }
 
+func TestChildThatCannotLowerItsPriorityReadsNothing(t *testing.T) {
+	withoutOwnGroup := &exec.Cmd{Path: "/proc/self/exe", Args: []string{childName, "{}"}, Stdin: fileWith(t, "words")}
+	said, err := withoutOwnGroup.CombinedOutput()
+	if err == nil || !strings.HasPrefix(string(said), "lower the priority") {
+		t.Errorf("the child ends with %v, and says %q", err, said)
+	}
+}
+
 func TestChildDiesWithItsParent(t *testing.T) {
 	parent := &exec.Cmd{Path: "/proc/self/exe", Args: []string{parentOfChild}, Stdin: fileWith(t, "sleep")}
 	if err := parent.Start(); err != nil {
