@@ -1,11 +1,14 @@
 package bench
 
 import (
+	"archive/zip"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"html"
+	"io"
 	"path/filepath"
 	"strings"
 	"time"
@@ -20,6 +23,7 @@ const (
 	earlierFiles  = 1000
 	documentPages = 20
 	earlierPages  = 3
+	linesOfPage   = 50
 	chattingBots  = 12
 	chatPause     = 50 * time.Millisecond // of a bot between two posts, so that the pool is in use, but not saturated
 	waitingFiles  = `parley_files{outcome="waiting"}`
@@ -47,34 +51,42 @@ func filesBench(ctx context.Context, o *options, r *report) error {
 
 // measureNewDocuments compares the time until a document is searchable with that of a message.
 func measureNewDocuments(ctx context.Context, o *options, r *report, b *bot, node *process) error {
-	var first, later series
-	for round := range 1 + o.rounds {
-		document := samplePDF(b.text, documentPages)
-		ofDocument, err := timeUntilIndexed(ctx, node, func() error { return b.share(ctx, document) })
-		if err != nil {
-			return err
+	var shared int
+	for _, kind := range []struct {
+		name, file string
+		sample     func(*sampletext.Text, int) string
+		rounds     int
+	}{
+		{"a Word file", "report.docx", sampleDOCX, o.rounds},
+		{"a node's first PDF file", "report.pdf", samplePDF, 1},
+		{"a later PDF file", "report.pdf", samplePDF, o.rounds},
+	} {
+		var took series
+		for range kind.rounds {
+			document := kind.sample(b.text, documentPages)
+			ofDocument, err := timeUntilIndexed(ctx, node, func() error { return b.share(ctx, kind.file, document) })
+			if err != nil {
+				return err
+			}
+			ofMessage, err := timeUntilIndexed(ctx, node, func() error {
+				_, err := postFor(ctx, 0, []*bot{b}, nil, new(answers))
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			took.add(ofDocument.Seconds(), ofMessage.Seconds())
 		}
-		ofMessage, err := timeUntilIndexed(ctx, node, func() error {
-			_, err := postFor(ctx, 0, []*bot{b}, nil, new(answers))
-			return err
-		})
-		if err != nil {
-			return err
+		shared += kind.rounds
+		if read, err := node.metric(ctx, `parley_files{outcome="read"}`); err != nil || int(read) != shared {
+			return errors.Join(fmt.Errorf("%v of %d documents were read", read, shared), err)
 		}
-		if round == 0 {
-			first.add(ofDocument.Seconds(), ofMessage.Seconds())
-		} else {
-			later.add(ofDocument.Seconds(), ofMessage.Seconds())
+		name := fmt.Sprintf("%s of %d pages: from its upload until it is searchable", kind.name, documentPages)
+		if err := r.add(name, "s", "s for a message", took, atMost("value", 5), ""); err != nil {
+			return err
 		}
 	}
-	if read, err := node.metric(ctx, `parley_files{outcome="read"}`); err != nil || int(read) != 1+o.rounds {
-		return errors.Join(fmt.Errorf("%v of %d documents were read", read, 1+o.rounds), err)
-	}
-	name := fmt.Sprintf("a PDF file of %d pages: from its upload until it is searchable", documentPages)
-	return errors.Join(
-		r.add(name, "s", "s for a message", later, atMost("value", 5), ""),
-		r.add("the same: the first one of a new pool", "s", "s for a message", first, atMost("value", 5), ""),
-	)
+	return nil
 }
 
 // timeUntilIndexed returns the time from the start of a change until the node has read all files and indexed them.
@@ -114,7 +126,7 @@ func measureEarlierFiles(ctx context.Context, o *options, r *report, bots []*bot
 	each := (max(earlierFiles/o.scale, 200) + len(bots) - 1) / len(bots)
 	err := together(len(bots), func(i int) (err error) {
 		for n := 0; n < each && err == nil; n++ {
-			err = bots[i].share(ctx, samplePDF(bots[i].text, earlierPages))
+			err = bots[i].share(ctx, "report.pdf", samplePDF(bots[i].text, earlierPages))
 		}
 		return err
 	})
@@ -172,8 +184,8 @@ func p99OfChat(ctx context.Context, period time.Duration, bots []*bot) (time.Dur
 	return percentile(got.took, 99), err
 }
 
-// share uploads a PDF file, and posts it.
-func (b *bot) share(ctx context.Context, content string) error {
+// share uploads a file, and posts it.
+func (b *bot) share(ctx context.Context, name, content string) error {
 	hangUp, err := b.connect(ctx)
 	if err != nil {
 		return err
@@ -181,23 +193,45 @@ func (b *bot) share(ctx context.Context, content string) error {
 	defer hangUp()
 	header := func() string { return "Authorization: Bearer " + b.token + "\r\nIdempotency-Key: " + rand.Text() }
 	var upload struct{ File json.RawMessage }
-	if err := b.ask(ctx, "/files?name=report.pdf", header(), content, &upload); err != nil {
+	if err := b.ask(ctx, "/files?name="+name, header(), content, &upload); err != nil {
 		return err
 	}
 	message := fmt.Sprintf(`{"text":"the report","files":[%s]}`, upload.File)
 	return b.ask(ctx, "/messages", header()+"\r\nContent-Type: application/json", message, new(struct{}))
 }
 
+func sampleLine(text *sampletext.Text) string {
+	return fmt.Sprintf("%.90s", text.Message()+" "+text.Message())
+}
+
+// sampleDOCX returns a Word file with as many words as samplePDF. Writing to memory cannot fail.
+func sampleDOCX(text *sampletext.Text, pages int) string {
+	var body, file strings.Builder
+	for range pages * linesOfPage {
+		fmt.Fprintf(&body, "<w:p><w:r><w:t>%s</w:t></w:r></w:p>", html.EscapeString(sampleLine(text)))
+	}
+	archive := zip.NewWriter(&file)
+	for name, content := range map[string]string{
+		"[Content_Types].xml": "<Types/>",
+		"word/document.xml":   "<w:document><w:body>" + body.String() + "</w:body></w:document>",
+	} {
+		part, _ := archive.Create(name)
+		_, _ = io.WriteString(part, content)
+	}
+	_ = archive.Close()
+	return file.String()
+}
+
 // samplePDF returns a document whose pages are full of made-up words.
 func samplePDF(text *sampletext.Text, pages int) string {
-	const linesOfPage, firstPage = 50, 4
+	const firstPage = 4
 	objects := []string{"<</Type/Catalog/Pages 2 0 R>>", "", "<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>"}
 	escape := strings.NewReplacer(`\`, `\\`, "(", `\(`, ")", `\)`)
 	var kids strings.Builder
 	for page := range pages {
 		var lines strings.Builder
 		for range linesOfPage {
-			fmt.Fprintf(&lines, "(%s)'\n", escape.Replace(fmt.Sprintf("%.90s", text.Message()+" "+text.Message())))
+			fmt.Fprintf(&lines, "(%s)'\n", escape.Replace(sampleLine(text)))
 		}
 		stream, number := "BT /F1 10 Tf 14 TL 50 790 Td\n"+lines.String()+"ET", firstPage+2*page
 		fmt.Fprintf(&kids, "%d 0 R ", number)

@@ -48,7 +48,7 @@ func TestBenches(t *testing.T) {
 	suite.Long(t)
 	want := map[string]int{
 		"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 18,
-		"backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 9, "ldap": 2, "failover": 6, "files": 3,
+		"backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 9, "ldap": 2, "failover": 6, "files": 4,
 	}
 	for _, b := range benches {
 		t.Run(b.name, func(t *testing.T) {
