@@ -72,8 +72,24 @@ func isInWord(r rune) bool {
 	return unicode.In(r, unicode.Letter, unicode.Digit, unicode.Mark, unicode.Cf) && !words.Unspaced(r)
 }
 
+// sectionBreak is where the text of a file goes on with another spelling or version of the same words.
+const sectionBreak = "\n\n"
+
+// sectionAt returns the section of a text that has the first word from a position on, and that word's position in it.
+func sectionAt(text string, at int) (section string, atInSection int) {
+	at = len(text) - len(strings.TrimLeftFunc(text[at:], unicode.IsSpace))
+	before, after := text[:at], text[at:]
+	if last := strings.LastIndex(before, sectionBreak); last >= 0 {
+		before = before[last+len(sectionBreak):]
+	}
+	after, _, _ = strings.Cut(after, sectionBreak)
+	return text[at-len(before) : at+len(after)], len(before)
+}
+
 // lineAt returns the text from shortly before a position, with one blank for any white space or control characters.
+// It leaves out what changes the direction of writing, so that the excerpt shows the words that were matched.
 func lineAt(text string, at int) string {
+	text, at = sectionAt(text, at)
 	start := at
 	for range leadIn {
 		_, size := utf8.DecodeLastRuneInString(text[:start])
@@ -86,6 +102,9 @@ func lineAt(text string, at int) string {
 		prefix = "… "
 	}
 	for _, r := range text[start:] {
+		if unicode.Is(unicode.Bidi_Control, r) {
+			continue
+		}
 		if unicode.IsSpace(r) || unicode.IsControl(r) {
 			if len(line) > 0 && line[len(line)-1] != ' ' {
 				line = append(line, ' ')

@@ -45,3 +45,17 @@ func TestExcerptIsOneLineAndTriesMatchersInOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestExcerptHasOneSpellingInTheOrderOfItsLetters(t *testing.T) {
+	const twoVersions = "we pay a fee\n\nwe pay a kickback\nin March\n\nmarch-past"
+	for _, c := range []struct{ text, typed, want string }{
+		{twoVersions, "pay", "we pay a fee"},
+		{twoVersions, "kickback", "we pay a kickback in March"},
+		{"a kick-\nback\n\nkickback", "kickback", "kickback"},
+		{"a \u202ekickback\u202c of \u2067500", "kickback", "a kickback of 500"},
+	} {
+		if got := Of(c.text, matcher(c.typed)); got != c.want {
+			t.Errorf("the excerpt of %q for %s is %q, want %q", c.text, c.typed, got, c.want)
+		}
+	}
+}

@@ -29,6 +29,8 @@ func textEncoding(head []byte) (wide encoding.Encoding, isText bool) {
 		return utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), true
 	case begins("\xff\xfe"), begins("\xfe\xff"):
 		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), true
+	case zeros[0]+zeros[1] < len(head)/3 && isMostlyUTF8(head) && hasFewControls(withoutNULs(head)):
+		// The NUL bytes of a text may happen to be at the positions of UTF-16.
 	case zeros[1] > 4*zeros[0]+len(head)/100+1:
 		wide = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
 	case zeros[0] > 4*zeros[1]+len(head)/100+1:
@@ -38,17 +40,23 @@ func textEncoding(head []byte) (wide encoding.Encoding, isText bool) {
 		head, _ = wide.NewDecoder().Bytes(head) // decoders replace what is wrong
 	}
 	unpadded := bytes.TrimRight(head, "\x00")
-	controls := 0
-	for _, b := range unpadded {
-		if b < ' ' && !strings.ContainsRune(textControls, rune(b)) {
-			controls++
-		}
-	}
-	if controls > len(unpadded)/50 || len(unpadded) == 0 && len(head) > 0 {
+	if !hasFewControls(unpadded) || len(unpadded) == 0 && len(head) > 0 {
 		return nil, false
 	}
 	return wide, true
 }
+
+func hasFewControls(content []byte) bool {
+	controls := 0
+	for _, b := range content {
+		if b < ' ' && !strings.ContainsRune(textControls, rune(b)) {
+			controls++
+		}
+	}
+	return controls <= len(content)/50
+}
+
+func withoutNULs(content []byte) []byte { return bytes.ReplaceAll(content, []byte{0}, nil) }
 
 // textControls are the control characters that texts have: white space, escapes, and separators such as those of FIX.
 const textControls = "\t\n\v\f\r\x01\x1a\x1b\x1c\x1d\x1e\x1f"

@@ -41,7 +41,8 @@ type PDFReader func(content []byte, maxText int) Result
 // Read returns the text of a file. The content decides its type, and the extension of its name only breaks ties.
 // Without a PDFReader, PDF is another type.
 //
-// The text is valid UTF-8. A line feed ends a paragraph or a row, and a tab separates the cells of a spreadsheet.
+// The text is valid UTF-8. A line feed ends a paragraph or a row, and a tab separates the cells of a spreadsheet. An
+// empty line precedes another spelling or version of words, such as a paragraph before its tracked changes.
 func Read(content io.ReaderAt, size int64, extension string, pdf PDFReader) Result {
 	r := &reading{pdf: pdf, allowance: &allowance{bytes: maxUnpacked, parts: maxParts}, text: text{limit: MaxText}}
 	r.file(io.NewSectionReader(content, 0, size), strings.ToLower(strings.TrimPrefix(extension, ".")))

@@ -142,6 +142,12 @@ func TestTypes(t *testing.T) {
 		{"SVG without text", "svg", "<svg><path/></svg>", Scan, ""},
 		{"program", "txt", "\x7fELF\x02\x01\x01\x00\x00\x00\x03\x00>", OtherType, ""},
 		{"zeros", "txt", "\x00\x00\x00\x00", OtherType, ""},
+		{"one NUL in a long text", "", strings.Repeat("a", 50) + "\x00b", Complete,
+			strings.Repeat("a", 50) + "b\n\n" + strings.Repeat("a", 50) + " b"},
+		{"one NUL", "txt", "a kick\x00back", Partial, "a kickback\n\na kick back"},
+		{"NULs where UTF-16 has them", "", "pay\x00the\x00big\x00sum", Partial, "paythebigsum\n\npay the big sum"},
+		{"NULs before a text", "", strings.Repeat("\x00", 2*headSize) + "kickback", Partial, "kickback"},
+		{"NULs before other bytes", "", strings.Repeat("\x00", 2*headSize) + "\x02a\x03", OtherType, ""},
 		{"archive", "docx", zipped(map[string]string{"a.txt": "words"}), OtherType, ""},
 		{"binary workbook", "xlsb", officeFile("xl/workbook.bin", "\x83\x02\x00"), OtherType, ""},
 		{"old Office", "docx", compound, OtherType, ""},
@@ -209,11 +215,13 @@ func TestEscapesOfJSON(t *testing.T) {
 func TestWordsSplitAcrossLines(t *testing.T) {
 	const pdf = "%PDF-1.7\n"
 	check(t, []example{
-		{"text", "txt", "a kick-\r\n back - \nb", Complete, "a kick-\nback -\nb\nkickback"},
-		{"PDF", "", pdf + "the kick-\r\nback is", Complete, "the kickback is\nkick-back"},
+		{"text", "txt", "a kick-\r\n back - \nb", Complete, "a kick-\nback -\nb\n\nkickback"},
+		{"PDF", "", pdf + "the kick-\r\nback is", Complete, "the kickback is\n\nkick-back"},
 		{"PDFium's marks", "", pdf + "Über\x02weisung KICK\ufffeBACK", Complete,
-			"Überweisung KICKBACK\nÜber-weisung\nKICK-BACK"},
-		{"name and number", "", pdf + "Smith-\nJones 47-\n11", Complete, "Smith-Jones 47-11\nSmithJones\n4711"},
+			"Überweisung KICKBACK\n\nÜber-weisung\n\nKICK-BACK"},
+		{"name and number", "", pdf + "Smith-\nJones 47-\n11", Complete, "Smith-Jones 47-11\n\nSmithJones\n\n4711"},
+		{"empty lines", "", pdf + "a\n\nb", Complete, "a\nb"},
+		{"embedded", "", docx("", "word/embeddings/1.txt", "a-\nb"), Complete, "a-\nb\n\nab"},
 		{"dash", "", pdf + "a -\nb well-known", Complete, "a -\nb well-known"},
 		{"ligatures", "", pdf + "o\ufb03ce \ufefb", Complete, "office لا"},
 	})
@@ -224,9 +232,9 @@ func TestOffice(t *testing.T) {
 	slide := func(text string) string { return "<p:sld><a:p><a:t>" + text + "</a:t></a:p></p:sld>" }
 	check(t, []example{
 		{"tracked change inside a word", "", docx(line(run("kick") + "<w:del><w:r><w:delText>back</w:delText></w:r>" +
-			"</w:del><w:ins>" + run("off") + "</w:ins>")), Complete, "kickoff\nkickback"},
+			"</w:del><w:ins>" + run("off") + "</w:ins>")), Complete, "kickoff\n\nkickback"},
 		{"hidden letter", "", docx(line(run("kick") + "<w:r><w:rPr><w:vanish/></w:rPr><w:t>x</w:t></w:r>" +
-			run("back"))), Complete, "kickback\nkickxback"},
+			run("back"))), Complete, "kickback\n\nkickxback"},
 		{"text box inside a word", "", docx(line(run("kick") + "<w:txbxContent>" + words + "</w:txbxContent>" +
 			run("back"))), Complete, "words\nkickback"},
 		{"field", "", docx(line(`<w:instrText>HYPERLINK "a.</w:instrText><w:instrText>b"</w:instrText><w:fldChar/>` +
@@ -253,7 +261,7 @@ func TestOffice(t *testing.T) {
 		{"stored numbers", "", xlsx(`<c><v>12345678</v></c><c s="1"><v>42</v></c>`, "xl/styles.xml",
 			`<styleSheet><numFmts><numFmt numFmtId="164" formatCode=";;;"/></numFmts>`+
 				`<cellXfs><xf numFmtId="3"/><xf numFmtId="164"/></cellXfs></styleSheet>`),
-			Complete, "12,345,678\n12345678\n42"},
+			Complete, "12,345,678\n\n12345678\n\n42"},
 		{"missing string", "", xlsx(`<c><v>1</v></c><c t="s"><v>5</v></c>`), Partial, "1"},
 	})
 }

@@ -19,7 +19,7 @@ func (r *reading) labelSplitWords(source string) {
 	for before, rest, found := strings.Cut(source, "-"); found; before, rest, found = strings.Cut(rest, "-") {
 		if after, atLineEnd := cutLineEnd(rest); atLineEnd {
 			if first, second, ok := halves(before, after); ok {
-				r.label(first + second)
+				r.labelSpelling(first + second)
 			}
 		}
 	}
@@ -50,10 +50,10 @@ func (r *reading) joinPDFLines(source string) string {
 		last, _ := utf8.DecodeLastRuneInString(first)
 		initial, _ := utf8.DecodeRuneInString(second)
 		if unicode.IsLetter(last) && unicode.IsLetter(initial) && (unicode.IsUpper(last) || !unicode.IsUpper(initial)) {
-			r.label(first + "-" + second)
+			r.labelSpelling(first + "-" + second)
 		} else { // as in "Smith-Jones" and "4711-0815"
 			joined.WriteByte('-')
-			r.label(first + second)
+			r.labelSpelling(first + second)
 		}
 	}
 }

@@ -72,6 +72,9 @@ func (r *reading) label(words string) {
 	r.labelLen += len(words)
 }
 
+// labelSpelling adds another spelling of words that are in the running text.
+func (r *reading) labelSpelling(words string) { r.label(string(otherSpelling) + words) }
+
 var twoLetters = regexp.MustCompile(`\pL\pL`)
 
 // labelIfWords adds a label from a format, most of which have only bullets and punctuation.
@@ -111,7 +114,7 @@ func (r *reading) result() Result {
 
 // include adds the result of a file inside this one.
 func (r *reading) include(inner Result) {
-	r.text.line(inner.Text)
+	r.text.line(strings.ReplaceAll(inner.Text, "\n\n", string(otherSpelling)))
 	switch inner.Outcome {
 	case Complete:
 	case Scan, Password, OtherType:

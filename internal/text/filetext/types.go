@@ -59,8 +59,20 @@ func (r *reading) file(content *io.SectionReader, extension string) {
 		r.alsoAsPlain(content, extension)
 	case isText:
 		r.textFile(content, head, extension)
+	case hasFewControls(withoutNULs(head)):
+		r.textAmongNULs(content, extension)
 	default:
 		r.miss(OtherType)
+	}
+}
+
+// textAmongNULs reads a file that would be text without its many NUL bytes. It may be of another type all the same,
+// such as a tar archive, so it never counts as wholly read.
+func (r *reading) textAmongNULs(content *io.SectionReader, extension string) {
+	r.miss(OtherType)
+	source, _ := r.load(content, content.Size(), maxPlain)
+	if rest := withoutNULs(source); hasFewControls(rest[:min(len(rest), headSize)]) {
+		r.plain(r.decode(source, ""), extension)
 	}
 }
 
@@ -137,8 +149,13 @@ var terminalCode = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]`)
 func (r *reading) plain(source, extension string) {
 	source = terminalCode.ReplaceAllString(strings.TrimPrefix(source, byteOrderMark), "")
 	r.text.line(withTabsBetweenCells(source, extension))
-	r.labelSplitWords(source)
 	r.labelEscapedStrings(source)
+	r.labelSplitWords(source)
+	for line := range strings.Lines(source) { // the running text takes a NUL byte for nothing, but it may end a word
+		if strings.Contains(strings.Trim(line, "\x00\r\n"), "\x00") {
+			r.labelSpelling(strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c == 0 }), " "))
+		}
+	}
 }
 
 func (r *reading) rtfFile(content *io.SectionReader) {
@@ -181,8 +198,8 @@ func (r *reading) pdfFile(content *io.SectionReader) {
 	default:
 		source, _ := r.load(content, content.Size(), maxUnpacked)
 		result := r.pdf(source, r.text.room())
-		result.Text = r.joinPDFLines(result.Text)
-		r.include(result)
+		r.text.line(r.joinPDFLines(result.Text))
+		r.include(Result{Outcome: result.Outcome}) // its empty lines mean nothing
 	}
 }
 

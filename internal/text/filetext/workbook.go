@@ -166,7 +166,7 @@ func (r *reading) labelStoredNumber(number float64, shown string) {
 	stored := strings.TrimPrefix(plainNumber(number), "-")
 	isLongAndWhole := len(stored) >= 6 && !strings.Contains(stored, ".")
 	if strings.Trim(shown, gaps+"#") == "" || isLongAndWhole && !strings.Contains(shown, stored) {
-		r.label(stored)
+		r.labelSpelling(stored)
 	}
 }
 

@@ -142,7 +142,7 @@ func (f *flow) takeParagraph() string {
 	f.open = f.open[:len(f.open)-1]
 	f.buffered -= p.shown.Len() + p.earlier.Len()
 	if p.hasRemoved {
-		return p.shown.String() + "\n" + p.earlier.String()
+		return p.shown.String() + string(otherSpelling) + p.earlier.String()
 	}
 	return p.shown.String()
 }
