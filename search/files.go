@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/RoaringBitmap/roaring/v2"
 	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/document"
 	"github.com/blevesearch/bleve/v2/mapping"
 	index_api "github.com/blevesearch/bleve_index_api"
 
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,7 +20,7 @@ import (
 
 // The index of files has a document with the terms of each file's text, under the id of the file. It is apart from the
 // index of messages, so that long texts slow down neither the indexing of messages nor the searches that ignore files.
-// It has no texts and only narrows a search down: the caller decides by the text in the log. A batch has few
+// It has no texts: what its terms leave open, the caller decides by the text in the log. A batch has few
 // texts, because the log ends a run after some megabytes of them.
 const (
 	filesName    = "files"
@@ -78,10 +80,31 @@ func (s *Search) filesThatMayMatch(ctx context.Context, which *selection, asOf e
 	}
 	byWords := selecting(nil, nil)
 	byWords.words, byWords.compliance, byWords.hasNoRows = which.words, which.compliance, true
-	files = map[event.FileID]bool{}
-	err = s.files.read(func(all []*segment) error {
+	files, err = s.filesAmong(func(in *segment) *candidates { return byWords.candidates(ctx, in) })
+	return files, err == nil, err
+}
+
+// FilesThatMatch returns files whose terms alone show that a compliance search finds them, so that nobody has to read
+// their texts. Other files may match too.
+func (s *Search) FilesThatMatch(ctx context.Context, compiled *compliancequery.Query) (map[event.FileID]bool, error) {
+	if compiled.NeedsOriginals() {
+		return nil, nil
+	}
+	return s.filesAmong(func(in *segment) *candidates {
+		c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true, hasNoRows: true}
+		if c.mayMatch(ctx, compiled.AsTyped()); !c.exact {
+			c.docs = roaring.New()
+		}
+		return c
+	})
+}
+
+// filesAmong returns the files that are candidates in the segments of their index.
+func (s *Search) filesAmong(candidatesIn func(*segment) *candidates) (map[event.FileID]bool, error) {
+	files := map[event.FileID]bool{}
+	err := s.files.read(func(all []*segment) error {
 		for _, in := range all {
-			c := byWords.candidates(ctx, in)
+			c := candidatesIn(in)
 			for it := c.docs.Iterator(); c.err == nil && it.HasNext(); {
 				var id []byte
 				id, c.err = c.DocID(uint64(it.Next()))
@@ -94,9 +117,9 @@ func (s *Search) filesThatMayMatch(ctx context.Context, which *selection, asOf e
 		return nil
 	})
 	if err != nil {
-		return nil, false, fmt.Errorf("cannot search the contents of files: %w", err)
+		return nil, fmt.Errorf("cannot search the contents of files: %w", err)
 	}
-	return files, true, nil
+	return files, nil
 }
 
 // byFiles selects messages by the contents of their files.

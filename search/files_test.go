@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -97,6 +98,58 @@ func TestMessagesAreFoundByTheirFiles(t *testing.T) {
 				t.Errorf("for officers, %s finds %v, %v; want %s", c.typed, idsOf(hits), err, c.byOfficers)
 			}
 		}
+	}
+}
+
+func TestFilesThatMatchByTheirTermsAreFound(t *testing.T) {
+	l := newSharing(t, "a kick-back", "Prüfung next year", "year next", "賄賂の支払", "支払の賄", "kick\u200bback falcon")
+	s := start(t, t.TempDir(), l)
+	projectionstest.Wait(t, s, l.Head().Offset)
+	for typed, want := range map[string]int{
+		"year": 2, "ufun": 1, "year prufung": 1, "falcon OR next": 3, "kickback": 1, "賄": 2, "賄賂": 0, "ye*r": 0,
+		`"next year"`: 0, "year NOT prufung": 0, "falcon OR (year NOT next)": 0, "falcon NEAR/1 year": 0, "/y.a[r]/": 0,
+	} {
+		compiled, err := compliancequery.Compile(event.Query{Text: typed, Match: event.MatchBoolean}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files, err := s.FilesThatMatch(t.Context(), compiled)
+		if err != nil || len(files) != want {
+			t.Errorf("%s surely matches %v, want %d files: %v", typed, files, want, err)
+		}
+		for file := range files {
+			if !compiled.Finds(l.texts[file]) {
+				t.Errorf("%s does not find %q", typed, l.texts[file])
+			}
+		}
+	}
+}
+
+func TestSearchOfImportedMessagesReadsNoFileAfterItsEnd(t *testing.T) {
+	l := projectionstest.NewLog(t)
+	for i := range 20 {
+		file := event.FileID(fmt.Sprintf("00000000-0000-4000-8000-%012d", i))
+		links := []event.Link{{Kind: event.LinkFile, Name: "a.txt", URI: chat.FileURI("x", "r0", file, "txt")}}
+		imported := &event.MessageImported{MessageID: uint64(i + 1), Author: "sip:a@x", PostedAt: 1, Links: links}
+		l.Add(event.Draft{Meta: event.Meta{By: "admin:a", Room: "r0"}, Event: imported},
+			event.Draft{Meta: event.Meta{By: "node:n1"}, Event: &event.FileRead{File: file, Text: "falcon"}})
+	}
+	s := start(t, t.TempDir(), l)
+	projectionstest.Wait(t, s, l.Head().Offset)
+	ctx, end := context.WithCancel(t.Context())
+	defer end()
+	q, asked := MessageQuery{Text: "falcon", AsOf: l.Head().Offset}, 0
+	q.SetFiles(func(event.FileID) bool {
+		if asked++; asked == 5 {
+			end()
+		}
+		return true
+	})
+	if hits, _, err := s.Audit(ctx, q, 3); err != nil || fmt.Sprint(idsOf(hits)) != "[18 19 20]" || asked != 3 {
+		t.Errorf("a page has %v, and has read %d files: %v", idsOf(hits), asked, err)
+	}
+	if _, _, err := s.Audit(ctx, q, 20); !errors.Is(err, context.Canceled) || asked != 5 {
+		t.Errorf("a search that ends after the fifth file has read %d: %v", asked, err)
 	}
 }
 

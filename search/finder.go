@@ -111,10 +111,22 @@ func (f *finder) sort(places []place) {
 	slices.SortFunc(places, func(a, b place) int { return f.order(a.moment, b.moment) })
 }
 
-// candidate is a message whose row was checked.
+// candidate is a message whose row was read.
 type candidate struct {
 	moment
 	hit Hit // empty if it does not match
+
+	unchecked *place // set if only its moment is known so far
+}
+
+// locate is check for a candidate that the search may not reach. Checking files reads their texts, so that waits.
+func (f *finder) locate(in *segment, doc uint32) (c candidate, err error) {
+	if f.which.files == nil {
+		return f.check(in, doc)
+	}
+	c.unchecked = &place{in: in, doc: doc}
+	err = in.row(doc, func(o event.Offset, r row) { c.moment = moment{r.at, o} })
+	return c, err
 }
 
 func (f *finder) check(in *segment, doc uint32) (c candidate, err error) {
@@ -133,7 +145,12 @@ func (f *finder) check(in *segment, doc uint32) (c candidate, err error) {
 var errFull = errors.New("the page is full")
 
 // pass takes the next candidate. Only then does a search look at ctx, so that it can be continued to its end.
-func (f *finder) pass(ctx context.Context, c candidate) error {
+func (f *finder) pass(ctx context.Context, c candidate) (err error) {
+	if c.unchecked != nil {
+		if c, err = f.check(c.unchecked.in, c.unchecked.doc); err != nil {
+			return err
+		}
+	}
 	again := len(f.Hits) > 0 && f.Hits[len(f.Hits)-1].Offset == c.offset // by its other document
 	if f.Next = c.offset; c.hit.Offset != 0 && !again {
 		if f.Hits = append(f.Hits, c.hit); len(f.Hits) == f.limit {
@@ -244,14 +261,14 @@ func (f *finder) passImported(ctx context.Context, until *moment) error {
 	}
 }
 
-// readEra checks the candidates of the next era, in all segments.
+// readEra orders the candidates of the next era, in all segments.
 func (f *finder) readEra(ctx context.Context) error {
 	for era := f.eras[0].at; len(f.eras) > 0 && f.eras[0].at == era; f.eras = f.eras[1:] {
 		c := *f.candidates(ctx, f.eras[0].in)
 		c.keep(eraTag(era))
 		for it := c.docs.Iterator(); c.err == nil && it.HasNext(); {
 			var next candidate
-			if next, c.err = f.check(c.segment, it.Next()); f.passed == nil || f.order(*f.passed, next.moment) < 0 {
+			if next, c.err = f.locate(c.segment, it.Next()); f.passed == nil || f.order(*f.passed, next.moment) < 0 {
 				f.imported = append(f.imported, next)
 			}
 		}

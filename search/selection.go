@@ -184,7 +184,7 @@ func (c *candidates) mayMatch(ctx context.Context, q *words.Query) {
 			each, c.exact, c.err = append(each, one.docs), one.exact, one.err
 		}
 		c.docs = roaring.FastOr(each...)
-	case words.Not: // only the rows tell
+	case words.Not, words.Near: // only the rows tell
 		c.exact = false
 	}
 }

@@ -1,5 +1,5 @@
 // Package filesearch decides for one search which files have its words. It reads their texts from the log, one at a
-// time, so a text that is erased there is found nowhere. The search index says which files are worth reading.
+// time. The search index says which files are worth reading. A removed file is not found, whatever the index says.
 package filesearch
 
 import (
@@ -36,6 +36,8 @@ type Query struct {
 	Allowed func(*files.File) bool // nil: the searcher may have all files
 	// MayMatch spares the reading of texts that an index has ruled out. It may be nil.
 	MayMatch func(event.FileID) bool
+	// Matching spares the reading of texts that an index knows to match.
+	Matching map[event.FileID]bool
 }
 
 // Search is one search. Only one goroutine may use it at a time. After a failure it finds nothing more, so check Err
@@ -121,11 +123,19 @@ func (s *Search) Finds(id event.FileID) bool {
 	}
 	found, known := s.found[id]
 	if !known {
-		text := s.Text(id)
-		found = text != "" && s.query.Matches(text)
+		found = s.matches(id)
 		s.found[id] = found
 	}
 	return found
+}
+
+func (s *Search) matches(id event.FileID) bool {
+	if s.query.Matching[id] {
+		f, ok := s.File(id)
+		return ok && f.Read != 0
+	}
+	text := s.Text(id)
+	return text != "" && s.query.Matches(text)
 }
 
 // FindsAny reports whether one of the files of a message has the words.

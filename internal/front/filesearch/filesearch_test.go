@@ -56,3 +56,17 @@ func TestExcerptsReadNoFurtherFilesWhenTheTimeIsOver(t *testing.T) {
 		t.Errorf("in time, %d of %d files have an excerpt", len(got), len(links))
 	}
 }
+
+func TestFilesThatTheIndexKnowsToMatchAreNotRead(t *testing.T) {
+	p := &pool{ids: []event.FileID{"known", "later"}}
+	matching := map[event.FileID]bool{"known": true, "later": true, "removed": true}
+	s, err := New(t.Context(), p, p, Query{Typed: "falcon", AsOf: 1, Matching: matching})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for id := range matching {
+		if found := s.Finds(id); found != (id == "known") || p.reads > 0 {
+			t.Errorf("the %s file is found: %t, after %d reads", id, found, p.reads)
+		}
+	}
+}

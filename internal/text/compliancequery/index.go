@@ -54,6 +54,10 @@ type Condition struct {
 // Needs returns the condition for the candidates of the query.
 func (q *Query) Needs() *Condition { return &q.needs }
 
+// AsTyped returns the query without the other spellings of its words. Unless it has NOT or NEAR, it finds no text that
+// the query does not find.
+func (q *Query) AsTyped() *words.Query { return &q.parsed }
+
 // NeedsOriginals reports whether the query cannot be decided by what an index keeps.
 func (q *Query) NeedsOriginals() bool { return q.pattern != nil }
 

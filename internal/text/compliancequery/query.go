@@ -21,6 +21,7 @@ import (
 
 // Query is a search that is ready for many texts. Only one goroutine may use it at a time.
 type Query struct {
+	parsed  words.Query
 	root    node
 	size    int
 	pattern *lexicon.Lexicon // if the whole search is a regular expression
@@ -60,7 +61,7 @@ func CompileAsWords(search event.Query, names *Names) (*Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{size: parsed.Size()}
+	q := &Query{parsed: parsed, size: parsed.Size()}
 	if names != nil {
 		q.named.entries = names.entries
 	}

@@ -35,6 +35,9 @@ func (d *Desk) SearchFiles(ctx context.Context, q event.Query) (*filesearch.Sear
 		}
 		if narrowed {
 			query.MayMatch = func(id event.FileID) bool { return candidates[id] }
+			if query.Matching, err = d.Search.FilesThatMatch(ctx, compiled); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return filesearch.New(ctx, d.Files, d.Log, query)
