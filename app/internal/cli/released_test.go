@@ -109,7 +109,14 @@ func TestWhatReleasesStored(t *testing.T) {
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}
 			provesSelection(t, dir, in("pool.vkey"), version >= "0.5.0")
+			if read := at("log", "dump", "--kind", "file_read"); read != "" {
+				t.Errorf("files are read before the upgrade is finished: %s", read)
+			}
 			contains(t, at("pool", "upgrade", "finish"), `"format":"0.7"`)
+			until(t, "the reading of the file that the release has stored", func() bool {
+				return version == "0.1.0" || // it had no files
+					strings.Contains(at("message", "find", "--filter", "price", "--file-contents"), `"text":"price 17"`)
+			})
 			provesSelection(t, dir, in("pool.vkey"), true)
 			at("test", "message", "--timeout", "60s")
 			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))

@@ -54,8 +54,16 @@ func TestFromSlack(t *testing.T) {
 	parley(t, 0, "data", "convert", source, "--from", "slack", "--domain", "contoso.test", "--out", file, "--addresses", write(t, "bob,bob@contoso.test\n"))
 	b := startBox(t, "--dir", dir, "--nodes", "1", "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10), "--no-chatter")
 	defer b.end()
+	at := func(args ...string) string { return parley(t, 0, append([]string{"--dir", dir, "--json"}, args...)...) }
+	at("content-policy", "set", "Plans", "--action", "block", "--terms-file", write(t, "plan\n"), "--files")
 	for range 2 {
 		parley(t, 0, "--dir", dir, "data", "import", file, "--force")
+	}
+	until(t, "the reading of the imported files", func() bool {
+		return strings.Contains(at("message", "find", "--filter", "plan", "--file-contents"), `"text":"the plan"`)
+	})
+	if matches := at("log", "dump", "--kind", "content_matched"); matches != "" {
+		t.Errorf("a content policy has checked an imported file: %s", matches)
 	}
 	if lobby := parley(t, 0, "--dir", dir, "--json", "room", "get", "Lobby"); !strings.Contains(lobby, `"privacy":"open"`) {
 		t.Errorf("the pool's own room has changed: %s", lobby)

@@ -10,6 +10,7 @@ import (
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
+	"parley/webfront/browser"
 )
 
 // Canaries are the marker words of what is no message: the names and texts of a room, a person, a group and a file.
@@ -46,6 +47,8 @@ func (f *fixture) testAcrossABarrier(t *testing.T) {
 		t.Fatalf("without a barrier the user sees only %v", seen)
 	}
 
+	pooltest.Until(t, "a hit in the contents of the file", func() bool { return len(b.searchInFile().Hits) == 1 })
+
 	b.manager = b.connectAs("manager", b.fill("{writer}"), pooltest.Password, b.pool.Nodes[0])
 	b.managerTab = b.manager.openRoomInBrowser()
 	b.userTab = b.user.openRoomInBrowser()
@@ -73,7 +76,12 @@ func (b barrierTest) plantCanaries() {
 		letRivalIn,
 		`PATCH /rooms/{room} {"name":"canary-name","topic":"canary-topic","description":"canary-description"}`,
 	)
-	b.postFiles("named", b.upload("named", "canary-file.txt", ""))
+	b.postFiles("named", b.upload("named", "canary-file.txt", "zqinside "))
+}
+
+// searchInFile lets the user search for a word that only the contents of a file have.
+func (b barrierTest) searchInFile() browser.Found {
+	return pooltest.Decode[browser.Found](b.t, b.user.web("GET /messages?file_contents=true&text=zqinside"))
 }
 
 func (b barrierTest) expectPush(what string, inbox *pooltest.Inbox, text string) {
@@ -140,6 +148,9 @@ func (b barrierTest) checkRefusals() {
 func (b barrierTest) checkNothingIsShown() {
 	for _, fields := range []string{`"privacy":"closed"`, `"disabled":true`, `"privacy":"secret","disabled":false`} {
 		b.must(`PATCH /rooms/{room} {` + fields + `}`)
+		if found := b.searchInFile(); len(found.Hits) > 0 || len(found.Files) > 0 || found.UnsearchedFiles > 0 {
+			b.t.Errorf("with %s, a search finds or counts files of the other side: %+v", fields, found)
+		}
 		for request, answer := range b.user.askEverything() {
 			if canary.MatchString(answer) || len(b.markersIn(answer)) > 0 {
 				b.t.Errorf("with %s, %s shows something of the other side: %.600q", fields, request, answer)

@@ -3,6 +3,7 @@ package evidence
 import (
 	"crypto/rand"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -84,6 +85,51 @@ func TestTextAndPassageOfAFileGoWithTheFile(t *testing.T) {
 	r.wantKept(marker, 2)
 	r.officer.Must("DELETE /holds/Matter")
 	r.awaitGone(marker)
+}
+
+// The backups and the preparation have had both texts before one of them is erased.
+func TestRestoresHaveTheTextsOfFilesButNoErasedOne(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const kept, erased = "qzjxvkwpfb", "wbfpkvxjzq"
+	r := newTextRoom(t, 1)
+	backup, prepared := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "prepared")
+	r.post(r.alice, "one", r.uploadAndAwaitReading("an invoice "+kept))
+	second := r.post(r.alice, "two", r.uploadAndAwaitReading("an invoice "+erased))
+	r.pool.MustRun("backup", "create", backup)
+	prepare := func() (withErased []string) {
+		if got := r.pool.Exec(r.pool.Program, "backup", "restore", backup, "--prepare", prepared); !got.OK() {
+			t.Fatal(got)
+		}
+		return diskscan.Find(t, prepared, map[string]string{erased: erased})[erased]
+	}
+	if files := prepare(); len(files) < 2 {
+		t.Fatalf("the text is prepared only in %v", files)
+	}
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, second)
+	r.awaitGone(erased)
+	r.pool.MustRun("backup", "create", backup)
+
+	for _, options := range [][]string{nil, {"--prepared", prepared}} {
+		options = append(options, "--signing-key", filepath.Join(r.pool.Dir, "pool.key"))
+		restored := &textRoom{t: t, pool: r.pool.Restore(backup, options...)}
+		restored.pool.Start()
+		restored.pool.AwaitProjections()
+		for who, found := range map[string]string{
+			"officer": restored.pool.MustRun("message", "find", "--filter", "invoice", "--file-contents").Stdout,
+			"user":    restored.pool.SignedIn("bob").Must("GET /messages?file_contents=true&text=invoice").Text,
+		} {
+			if !strings.Contains(found, kept) || strings.Contains(found, erased) {
+				t.Errorf("after a restore with %v, the %s finds %s", options, who, found)
+			}
+		}
+		restored.wantKept(erased, 0)
+		restored.awaitGone(erased)
+		restored.pool.Stop()
+	}
+	if files := prepare(); len(files) > 0 {
+		t.Errorf("the next preparation leaves the erased text in %v", files)
+	}
 }
 
 func TestOpenReviewKeepsAFlaggedFile(t *testing.T) {
