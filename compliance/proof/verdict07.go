@@ -48,14 +48,18 @@ func (r *Report) clarified(sentence string) string {
 		out.addIf(unshown["marked"] > 0, "The kind marked is a user's own marker, such as how far they had read.")
 		return strings.Join(out, " ")
 	}
-	const inRooms = "received or read by them in rooms (%d)"
+	const inRooms = ", or received or read by them in rooms (%d)"
 	rooms := 0
 	for _, received := range r.Case.Received {
 		if !slices.Contains(r.Case.Conversations, received.Room) {
 			rooms++
 		}
 	}
-	return strings.Replace(sentence, fmt.Sprintf(inRooms, len(r.Case.Received)), fmt.Sprintf(inRooms, rooms), 1)
+	clause := ""
+	if rooms > 0 {
+		clause = fmt.Sprintf(inRooms, rooms)
+	}
+	return strings.Replace(sentence, fmt.Sprintf(inRooms, len(r.Case.Received)), clause, 1)
 }
 
 // completeness says that the gaps are all that is missing, if the proof shows that.

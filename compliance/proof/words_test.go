@@ -115,13 +115,17 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 }
 
 func TestVerdictCountsADirectConversationOnce(t *testing.T) {
-	c := &Case{}
-	c.Conversations, c.Received = []event.RoomID{"direct"}, []ReceivedRoom{{Room: "desk"}, {Room: "direct"}}
-	selection := contents.Selection{People: []event.Principal{"ann"}, Conversations: c.Conversations,
-		Received: c.receivedRanges()}
-	r := &Report{Case: c, Said: Said{Selected: []Selected{{Only: selection.Describe(contents.NewScene())}}}}
-	const want = "direct conversations (1), or received or read by them in rooms (1)"
-	if got := strings.Join(r.verdict07().Selection, " "); !strings.Contains(got, want) {
-		t.Error(got)
+	for want, received := range map[string][]ReceivedRoom{
+		"direct conversations (1), or received or read by them in rooms (1).": {{Room: "desk"}, {Room: "direct"}},
+		"direct conversations (1).": {{Room: "direct"}},
+	} {
+		c := &Case{}
+		c.Conversations, c.Received = []event.RoomID{"direct"}, received
+		selection := contents.Selection{People: []event.Principal{"ann"}, Conversations: c.Conversations,
+			Received: c.receivedRanges()}
+		r := &Report{Case: c, Said: Said{Selected: []Selected{{Only: selection.Describe(contents.NewScene())}}}}
+		if got := strings.Join(r.verdict07().Selection, " "); !strings.Contains(got, want) {
+			t.Error(got)
+		}
 	}
 }

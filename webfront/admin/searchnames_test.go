@@ -102,6 +102,28 @@ func TestRemovalErasesASearchWithNearOnlyIfTheMessageHasBothSides(t *testing.T) 
 	p.erased(found)
 }
 
+func TestRemovalErasesEverySearchThatFoundTheMessage(t *testing.T) {
+	p := newPlace(t, true)
+	want[objects.User](p.fixture, 201, "POST", "/users", `{"user":"u4711","display_name":"Judy Miller"}`)
+	want[objects.User](p.fixture, 201, "POST", "/users", `{"user":"u47","display_name":"Tom Baker"}`)
+	id := p.say("alice", "a kick-back and a br1be for @U4711")
+	want[objects.User](p.fixture, 200, "PATCH", "/users/u4711", `{"display_name":"Judy Jones"}`)
+	var found []event.Offset
+	for words, hits := range map[string]int{
+		"kickback": 1, "brlbe": 1, "Jones": 1, `"Judy Miller"`: 1, "kickback AND Jones": 1,
+		"Baker": 0, "kickback Baker": 0, "kickback NEAR/1 Jones": 0,
+	} {
+		if got := streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)); len(got) != hits {
+			t.Fatalf("%s finds %v", words, got)
+		}
+		if hits > 0 {
+			found = append(found, p.head())
+		}
+	}
+	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+	p.erased(found...)
+}
+
 func TestNearAndPatternsWaitForTheUpgrade(t *testing.T) {
 	f := fixtureOf(t, admintest.NewBefore03(t, ""))
 	f.pool.RaiseFormat(t, event.Format06)

@@ -314,8 +314,8 @@ func (s *Service) FinishInspected(ctx context.Context, k Key, c *Content) error 
 	return err
 }
 
-// Finish checks a file that is complete, and stores it on a majority of the voters or in the bucket. name is that of the file. It can be
-// repeated until Forget.
+// Finish checks a file that is complete, and stores it on a majority of the voters or in the bucket. name is that
+// of the file. It can be repeated until Forget.
 func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, error) {
 	u, err := s.complete(k)
 	if err != nil {

@@ -136,9 +136,13 @@ func (a *app) caseExportCmd() *cobra.Command {
 		recipient := verifier
 		if earlierForm {
 			recipient = verifier04
-			a.Warn(w.EarlierFormWarnings(format, only)...)
 		}
-		if verifier == verifier05 && strings.EqualFold(format, adminapi.CaseFormatRSMF) {
+		switch {
+		case w.OmitsKinds: // it is in no earlier form; if one was requested, the node has said why
+			recipient = verifier07
+		case earlierForm:
+			a.Warn(w.EarlierFormWarnings(format, only)...)
+		case verifier == verifier05 && strings.EqualFold(format, adminapi.CaseFormatRSMF):
 			a.Warn(ediscovery.NoJoinsWarning)
 		}
 		a.warnOfOlderVerifier(recipient, w.VerdictCover, w.Checked)

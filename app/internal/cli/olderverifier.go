@@ -41,7 +41,7 @@ func (a *app) warnOfOlderVerifier(release verifierRelease, hasVerdictCover bool,
 	switch {
 	case release == "" || release == verifier07:
 	case len(checked.KindsNewIn07) > 0:
-		a.Warn("this proof still needs parley-verify 0.7. Earlier verifiers say that they are too old for its events " +
+		a.Warn("this proof still needs parley-verify 0.7, because earlier verifiers cannot check its events " +
 			"of these kinds: " + strings.Join(checked.KindsNewIn07, ", "))
 	case release == verifier06:
 	case hasVerdictCover:

@@ -160,7 +160,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
-	w.Hidden = len(p.Case.Hidden)
+	w.Hidden, w.OmitsKinds = len(p.Case.Hidden), len(p.Case.OmittedKinds) > 0
 	w.Indexed, w.VerdictCover = p.IsIndexed(), hasVerdictCover(dir)
 	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3
 	if p.Case.WithRooms {

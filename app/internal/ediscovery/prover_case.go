@@ -121,7 +121,8 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
 	}
-	if errors.Is(err, disclosure.ErrGrown) || errors.Is(err, disclosure.ErrNeedsFormat07) { // it has just happened
+	// Both come from an event that was recorded after find, so the next try takes it into account.
+	if errors.Is(err, disclosure.ErrGrown) || errors.Is(err, disclosure.ErrNeedsFormat07) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "%v: try again", err)
 	}
 	if err != nil {

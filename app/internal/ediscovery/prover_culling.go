@@ -39,25 +39,51 @@ func warnOfNeedlessWithholding(messages *caseMessages, q *adminapi.CaseQuery) {
 	}
 }
 
-// warnOfPrivileged names the produced messages that a legal hold marks as withheld. plan may be nil.
+// warnOfPrivileged names the produced messages that a legal hold marks to withhold, and those that quote such a
+// message, even one outside the export. plan may be nil.
 func (p *Prover) warnOfPrivileged(log *cullingLog, q *adminapi.CaseQuery, plan *culling.Plan) error {
-	var marked []choose.Ref
+	marked := markedButNotWithheld(q)
+	if len(marked) == 0 {
+		return nil
+	}
+	quoting, err := choose.Quotations(log, marked, q.AsRead)
+	if err != nil {
+		return err
+	}
+	warn := func(what string, messages []choose.Ref) error {
+		inScope := log.messages.scopeTest()
+		messages = slices.DeleteFunc(messages, func(message choose.Ref) bool {
+			return !log.messages.isChosen(message.Room) || slices.Contains(log.messages.Withheld, message.Room)
+		})
+		produced, err := choose.Produced(log, messages, func(e *event.Envelope) bool {
+			inRange := e.Offset >= log.messages.Asked().First && e.Offset <= log.last
+			return inRange && inScope(e) && plan.Fate(e.Offset) == culling.IsProduced
+		})
+		if len(produced) > 0 {
+			q.Tell(fmt.Sprintf("this export produces %s: %s. To leave them out, export from that hold (--hold), "+
+				"or give --withhold-message", what, nameMessages(p.Views.State(), produced)))
+		}
+		return err
+	}
+	if err := warn("messages that a legal hold marks to withhold", marked); err != nil {
+		return err
+	}
+	return warn("messages with words or a file of a message that a legal hold withholds", quoting)
+}
+
+// markedButNotWithheld returns the messages that legal holds mark to withhold, except those that the export's own hold
+// marks too. The export withholds these with their quotations.
+func markedButNotWithheld(q *adminapi.CaseQuery) (marked []choose.Ref) {
+	withheld := map[choose.Ref]bool{}
+	for _, message := range q.WithholdMessages {
+		withheld[choose.Ref{Room: event.RoomID(message.Room), ID: message.ID}] = true
+	}
 	for _, message := range q.Privileged {
-		if log.messages.isChosen(message.Room) && !slices.Contains(log.messages.Withheld, message.Room) {
-			marked = append(marked, choose.Ref{Room: message.Room, ID: message.MessageID})
+		if ref := (choose.Ref{Room: message.Room, ID: message.MessageID}); !withheld[ref] {
+			marked = append(marked, ref)
 		}
 	}
-	inScope := log.messages.scopeTest()
-	produced, err := choose.Produced(log, marked, func(e *event.Envelope) bool {
-		inRange := e.Offset >= log.messages.Asked().First && e.Offset <= log.last
-		return inRange && inScope(e) && plan.Fate(e.Offset) == culling.IsProduced
-	})
-	if len(produced) > 0 {
-		q.Tell("this export produces messages that a legal hold marks to withhold: " +
-			nameMessages(p.Views.State(), produced) + ". To leave them out, export from that hold (--hold), " +
-			"or give --withhold-message")
-	}
-	return err
+	return marked
 }
 
 // plan is cull for an export with terms or withheld messages.
@@ -101,7 +127,7 @@ func (p *Prover) plan(
 	}
 	if q.Filter != "" && !chosen.Produces {
 		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message and no file among the people, "+
-			"rooms and period of this export. They select no upload that was never posted. %s", plain.Quote(q.Filter),
+			"rooms and period of this export. Uploads that were never posted do not count. %s", plain.Quote(q.Filter),
 			strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
 	}
 	if unreadFiles != "" {

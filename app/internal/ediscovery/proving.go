@@ -87,6 +87,8 @@ type Written struct {
 
 	VerdictCover    bool `json:"-"` // it needs parley-verify 0.6
 	needsVerifier05 bool
+	// OmitsKinds says that a case has the format of 0.7, even if it was requested for an earlier verifier.
+	OmitsKinds bool `json:"-"`
 }
 
 // Write writes the directory. After an error it is empty. After a crash it is incomplete, and parley-verify reports that.

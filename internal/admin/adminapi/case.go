@@ -45,7 +45,7 @@ type CaseQuery struct {
 	// Privileged has the messages that an active legal hold marks as withheld, sorted by room. A Prover warns of those
 	// that it produces.
 	Privileged []event.Hit
-	// AsRead returns a stored text as its readers saw it. WithholdMessages needs it to find quotations.
+	// AsRead returns a stored text as its readers saw it. WithholdMessages and Privileged need it.
 	AsRead func(text string, by event.Principal, offset event.Offset, at event.Time) string
 	// Warn, unless nil, gets what a Prover finds after it has begun, but before the first piece. See Tell.
 	Warn func(warning string)

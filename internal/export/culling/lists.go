@@ -1,6 +1,7 @@
 package culling
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -22,6 +23,9 @@ var Files = []string{FileListed, FilePrivilegeLog}
 const RecipientsColumn = 2
 
 var placeColumns = []string{"room_name", "room", "message_id", "version_of", "event"}
+
+// unnamedRoom stands for the name of a direct conversation, the only kind of room that has none.
+const unnamedRoom = "(direct conversation)"
 
 // FirstRow is Header after a byte order mark, without which spreadsheets do not read UTF-8.
 func FirstRow(file string) []string {
@@ -58,7 +62,7 @@ func (r Rows) Of(e *event.Envelope, roomName string, recipients func() []event.P
 	if message.Replaces.Any() {
 		versionOf = strconv.FormatUint(message.Replaces.Original(), 10)
 	}
-	place := []string{r.Guard(roomName), string(e.Room), id, versionOf, offset}
+	place := []string{r.Guard(cmp.Or(roomName, unnamedRoom)), string(e.Room), id, versionOf, offset}
 	reason := r.Plan.Reason(e.Offset)
 	if reason == "" {
 		return FileListed, append([]string{date, author}, place...)

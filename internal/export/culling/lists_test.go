@@ -16,3 +16,11 @@ func TestRowOfAnEditNamesItsFirstVersion(t *testing.T) {
 		t.Errorf("%q, want %q", row, want)
 	}
 }
+
+func TestRowSaysThatARoomWithoutANameIsADirectConversation(t *testing.T) {
+	post := &event.Envelope{Event: &event.Posted{MessageID: 8}}
+	file, row := Rows{Plan: &Plan{}, Guard: strings.TrimSpace}.Of(post, "", nil)
+	if got := row[slices.Index(Header(file), "room_name")]; got != "(direct conversation)" {
+		t.Errorf("the room is called %q", got)
+	}
+}

@@ -288,7 +288,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
-		// The format of 0.7 has not selected such an event.
+		// This fails only in an earlier format, because the format of 0.7 does not select such events.
 		if err := CheckEarlierFormat(w.Case.Case, omission, &e); err != nil {
 			return err
 		}

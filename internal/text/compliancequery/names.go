@@ -46,6 +46,34 @@ func (n *Names) Add(address event.Principal, name string) {
 	n.entries = append(n.entries, entry{pair[0], name, " " + strings.Join(slices.Compact(keys), " ") + " "})
 }
 
+// Snapshot returns the names so far, for compiling queries while n grows.
+func (n *Names) Snapshot() *Names { return &Names{entries: slices.Clip(n.entries)} }
+
+// MentionedIn returns the names that can make a difference for some texts. With fewer names, queries compile faster.
+func (n *Names) MentionedIn(texts []string) *Names {
+	const comparedBytes = 64
+	shorten := func(text string) string { return strings.Clone(text[:min(len(text), comparedBytes)]) }
+	var mentions []string
+	for _, text := range texts {
+		for at, r := range text {
+			if isAtSign(r) {
+				rest := text[at+utf8.RuneLen(r):]
+				mentions = append(mentions, shorten(words.Fold(rest[:mentionLength(rest)])))
+			}
+		}
+	}
+	slices.Sort(mentions)
+	mentioned := new(Names)
+	for _, e := range n.entries {
+		account := shorten(e.account())
+		i, _ := slices.BinarySearch(mentions, account)
+		if i < len(mentions) && strings.HasPrefix(mentions[i], account) {
+			mentioned.entries = append(mentioned.entries, e)
+		}
+	}
+	return mentioned
+}
+
 // keyFor returns what the keys of an entry contain if its name may meet a need.
 func keyFor(need words.Need) string {
 	if need.Part == words.Whole && len(need.Term) < 3 { // a longer one may be some parts of a chunk

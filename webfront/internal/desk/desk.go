@@ -14,6 +14,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
+	"parley/internal/views/mentionnames"
 	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -34,7 +35,7 @@ type Desk struct {
 
 	Threads func() *threads.Index // nil: messages do not name their threads
 
-	Names *Names // nil: a search does not find mentions by name
+	Names *mentionnames.Cache // nil: a search does not find mentions by name
 	// Spans parses a message with the accounts of its time, if it can. nil: the accounts of State count.
 	Spans func(text string, by event.Principal, at event.Offset) (all []spans.Span, ok bool)
 }

@@ -164,6 +164,24 @@ func TestExportWarnsOfMessagesMarkedToWithhold(t *testing.T) {
 		"not among the chosen rooms: 1")
 }
 
+func TestExportWarnsOfQuotationsOfMessagesMarkedToWithhold(t *testing.T) {
+	t.Parallel()
+	r := newMatter(t)
+	r.post(r.alice, "> falcon advice")
+	for query, want := range map[string]bool{
+		"user=alice": true, "room=Desk&version=6": true, "user=alice&filter=advice": true,
+		"hold=Matter": false, "user=bob": false, "withhold_message=Desk/1=advice": false, "withhold_room=Desk": false,
+		"user=alice&withhold_message=Desk/4=advice": false, "filter=card&around=0": false,
+	} {
+		for _, route := range []string{"/case/zip?", "/case/count?"} {
+			warnings := warningsOf(r.officer.Must("GET %s", route+query))
+			if strings.Contains(warnings, `a message that a legal hold withholds: "Desk/4"`) != want {
+				t.Errorf("%s%s warns %q", route, query, warnings)
+			}
+		}
+	}
+}
+
 func TestRecordOfAnExportByTerms(t *testing.T) {
 	t.Parallel()
 	r := newMatter(t)

@@ -83,8 +83,15 @@ func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
 	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice"))
 	checkAll(true)
 
-	_, said := s.zipByCommand("case export --withhold-room Desk --for-verifier 0.6")
-	if !strings.Contains(said, "this export needs parley-verify 0.7") || !strings.Contains(said, "(file_read)") {
-		t.Errorf("the export would name a file of the withheld room:\n%s", said)
+	for _, option := range []string{"--for-verifier 0.6", "--for-verifier 0.5 --format rsmf", "--earlier-form"} {
+		_, said := s.zipByCommand("case export --withhold-room Desk " + option)
+		if !strings.Contains(said, "this export needs parley-verify 0.7") || !strings.Contains(said, "(file_read)") {
+			t.Errorf("%s: the export would name a file of the withheld room:\n%s", option, said)
+		}
+		for _, untrue := range []string{"no joins and leaves", "the earlier form does", "needs parley-verify 0.6"} {
+			if strings.Contains(said, untrue) {
+				t.Errorf("%s: the export has the new format, but the command says:\n%s", option, said)
+			}
+		}
 	}
 }

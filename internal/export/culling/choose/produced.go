@@ -1,10 +1,22 @@
 package choose
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/log/event"
 )
+
+// Quotations returns the messages of the scope that a plan would withhold because of some others, sorted by room.
+func Quotations(log Log, quoted []Ref, asRead AsRead) ([]Ref, error) {
+	request := Request{AsRead: asRead}
+	for _, ref := range quoted {
+		request.Withhold = append(request.Withhold, Withholding{Ref: ref, Reason: "any"})
+	}
+	result, err := Plan(log, request)
+	slices.SortStableFunc(result.Quoting, func(a, b Ref) int { return cmp.Compare(a.Room, b.Room) })
+	return result.Quoting, err
+}
 
 // Produced returns those of some messages of which an export produces a version. It reads their whole rooms, each once
 // if the messages are sorted by room.

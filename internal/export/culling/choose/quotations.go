@@ -169,15 +169,25 @@ func (w *withheldContent) pastedIn(text string, posted event.Time) *passage {
 	return nil
 }
 
-// markedQuotation matches a line that begins with >, and what is between double quotation marks.
-var markedQuotation = regexp.MustCompile(`(?m)^[\t\pZ]*>.*|["“”„«»「『][^"“”„«»」』\n]+["“”«»」』]`)
+// markedQuotations match the kinds of marked quotations. One pattern for all would let a match hide another, as after a
+// stray quotation mark.
+var markedQuotations = []*regexp.Regexp{
+	regexp.MustCompile(`(?m)^[\t\pZ]*>.*`),                  // a line that begins with >
+	regexp.MustCompile(`(?m)(^[\t\pZ]*>.*\n?){2,}`),         // several such lines
+	regexp.MustCompile(`["“”„«»「『][^"“”„«»」』\n]+["“”«»」』]`), // in double quotation marks, within a line
+	regexp.MustCompile(`["“”„«»「『][^"“”„«»」』]+["“”«»」』]`),   // the same, also across lines
+}
 
 // quotedIn returns a passage that a marked quotation repeats.
 func (w *withheldContent) quotedIn(text string, posted event.Time) *passage {
 	if !strings.ContainsAny(text, `>"“”«»」』`) { // much faster than the regular expression
 		return nil
 	}
-	for _, quotation := range markedQuotation.FindAllString(text, -1) {
+	var quotations []string
+	for _, pattern := range markedQuotations {
+		quotations = append(quotations, pattern.FindAllString(text, -1)...)
+	}
+	for _, quotation := range slices.Compact(quotations) {
 		quoted := wordsOf(quotation)
 		for _, p := range w.passages {
 			if p.posted <= posted && p.isQuotedBy(quoted) {

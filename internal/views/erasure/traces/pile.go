@@ -1,13 +1,13 @@
 package traces
 
 import (
-	"bytes"
 	"index/suffixarray"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat/match"
@@ -18,8 +18,8 @@ type pile struct {
 	text     []byte
 	starts   []int // of each message in text
 	messages []piled
-	folded   [][]byte           // each message, as a search reads it
 	index    *suffixarray.Index // of text
+	corpus   corpus             // the same messages, as a search reads them
 }
 
 // piled is a message of a pile, or the contents of one of its files.
@@ -40,7 +40,7 @@ func (p *pile) add(m piled, texts ...string) {
 			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
 		}
 	}
-	p.folded = append(p.folded, []byte(words.FoldText(strings.Join(texts, "\n"))))
+	p.corpus.add(texts)
 }
 
 // readings returns a text, and if it has invisible characters, also the text with nothing and with spaces for them.
@@ -107,59 +107,29 @@ func (p *pile) hasUniqueWord(words []string) bool {
 // quoted reports whether words are a long phrase of one of some messages, or contain one of its numbers.
 func (p *pile) quoted(words []string, among reach) bool {
 	phrase := strings.Join(words, " ")
-	if utf8.RuneCountInString(phrase) >= quotedPhrase && p.hasAll([]string{phrase}, among) {
+	if utf8.RuneCountInString(phrase) >= quotedPhrase && p.hasAmong(phrase, among) {
 		return true
 	}
 	return slices.ContainsFunc(words, func(w string) bool {
-		return isNumber(w, quotedNumber) && p.hasAll([]string{w}, among)
+		return isNumber(w, quotedNumber) && p.hasAmong(w, among)
 	})
 }
 
-// matched reports whether a question matches one of some messages.
+// matched reports whether the compliance search finds one of some messages by a question. It finds all that other
+// searches do.
 func (p *pile) matched(q *question, among reach) bool {
-	if q.text != "" {
-		typed, err := match.Typed(q.query())
-		if err != nil { // the compliance search also has NEAR/5, which counts as AND here
-			typed, err = words.ParseWithNear(q.text, words.Inside)
-		}
-		if err != nil { // a refused request can have an invalid query
-			typed = words.AnyOf(strings.Join(words.TypedTerms(q.text), " "), words.Inside)
-		}
-		if found := typed.Size() > 0 && p.foundBy(&typed, among); found || q.match == event.MatchBoolean {
-			return found
-		}
+	query, err := compliancequery.CompileAsWords(q.query(), p.corpus.names)
+	if err != nil { // a refused request can have an invalid query
+		anyTerm := event.Query{Text: strings.Join(words.TypedTerms(q.text), " "), Match: event.MatchOr}
+		query, err = compliancequery.CompileAsWords(anyTerm, p.corpus.names)
 	}
-	if q.any {
-		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, among) })
-	}
-	return p.hasAll(q.words, among)
+	return err == nil && query.Size() > 0 && p.corpus.finds(query, func(i int) bool { return among(&p.messages[i]) })
 }
 
-// foundBy reports whether a search finds one of some messages.
-func (p *pile) foundBy(typed *words.Query, among reach) bool {
-	for i, text := range p.folded {
-		if among(&p.messages[i]) && typed.Finds(text) {
-			return true
-		}
-	}
-	return false
-}
-
-// hasAll reports whether one of some messages has all words.
-func (p *pile) hasAll(words []string, among reach) bool {
-	if slices.ContainsFunc(words, func(w string) bool { return !p.has(w) }) {
-		return false
-	}
-	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
-	tried := map[int]bool{} // a long text has a common word thousands of times
-	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
+// hasAmong reports whether one of some messages has a text.
+func (p *pile) hasAmong(text string, among reach) bool {
+	return slices.ContainsFunc(p.index.Lookup([]byte(text), -1), func(at int) bool {
 		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
-		if tried[next] {
-			return false
-		}
-		tried[next] = true
-		text := p.textOf(next - 1)
-		return among(&p.messages[next-1]) &&
-			!slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })
+		return among(&p.messages[next-1])
 	})
 }

@@ -242,7 +242,14 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 	}
 	holds := &holdings{s: q.s, rows: rows}
 	p, protectionOf := q.pile, q.f.protection(holds, q.hits)
-	p.index, q.pile = suffixarray.New(p.text), pile{}
+	p.index, p.corpus.index, q.pile = suffixarray.New(p.text), suffixarray.New(p.corpus.terms), pile{}
+	if slices.ContainsFunc(p.corpus.texts, compliancequery.MayMention) {
+		names, err := q.f.names.UpTo(ctx, q.s, q.f.Log, q.f.Postings)
+		if err != nil {
+			return err
+		}
+		p.corpus.names = names.MentionedIn(p.corpus.texts)
+	}
 	if err := q.compareNotes(ctx, &p, holds, wholeRoom); err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"parley/internal/views/auditindex"
+	"parley/internal/views/mentionnames"
 	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/log/wire"
@@ -281,6 +282,8 @@ type Finder struct {
 	Files func(context.Context, event.Offset) (*files.Files, error)
 	// Postings finds the events of a person. nil: the whole log is read.
 	Postings *auditindex.Index
+
+	names mentionnames.Cache
 }
 
 // rows returns the rows once they have the events of a state.

@@ -13,10 +13,10 @@ import (
 
 	"parley/internal/admin/objects"
 	"parley/internal/past/recipients"
+	"parley/internal/views/mentionnames"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/internal/desk"
 )
 
 // Server is what the handlers of all routes use.
@@ -31,7 +31,7 @@ type Server struct {
 	// CountWithin is how long a search may count the received messages that it leaves out.
 	CountWithin time.Duration
 	Received    *recipients.Cache // for searches
-	names       desk.Names
+	names       mentionnames.Cache
 }
 
 // New returns a Server that keeps o, and fills in its defaults.

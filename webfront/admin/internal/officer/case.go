@@ -79,6 +79,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 			return err
 		}
 		marks.addTo(&q)
+		q.AsRead = a.Desk().AsRead
 		q.Privileged, err = a.Desk().MarkedToWithhold(r.Context())
 		if err != nil {
 			return err

@@ -63,7 +63,6 @@ func (a *API) readCulling(w http.ResponseWriter, r *http.Request, q *adminapi.Ca
 	}
 	q.Version = max(q.Version, adminapi.CaseVersion07)
 	q.WithoutMatches = true // a match has words of its message
-	q.AsRead = a.Desk().AsRead
 	if q.Filter != "" {
 		q.Terms, err = a.compileCaseTerms(w, r, q.Filter)
 	}
