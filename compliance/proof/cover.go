@@ -107,12 +107,12 @@ func (r *Report) coverSupervision(report *review.Report) {
 	if understates(report.Lost, r.losses) {
 		report.RestateLosses(r.lossSentences())
 	}
-	report.PrintVerdict(r.coverVerdict())
+	report.PrintVerdict(r.coverVerdict(), r.needs07())
 }
 
 func (r *Report) wallCover() []byte {
 	document := page.Document{Format: PageFormat4, Kind: "Report on an information barrier",
-		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport}
+		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport, Needs07: r.needs07()}
 	return document.HTML()
 }
 

@@ -181,7 +181,7 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
 	facts.FilesLacking -= about.FilesElsewhere
 	facts.Verdict, facts.Needs06 = r.coverVerdict(), p.needs06
-	facts.Needs07 = len(r.kindsNewIn07) > 0
+	facts.Needs07 = r.needs07()
 	facts.Culled = page.Culled{Plan: about.Culling, ListedMessages: said.Listed,
 		WithheldMessages: said.WithheldMessages}
 	return p.End(&facts)

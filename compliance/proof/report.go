@@ -70,7 +70,7 @@ type Report struct {
 
 	vouchesForErasures bool // a selection says who erased its messages
 
-	kindsNewIn07 []string // see KindsNewIn07
+	kindsNewIn07 newKinds
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

@@ -382,7 +382,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 			c.newer, c.needsNewer = e, true
 			return errFound
 		}
-		c.report.noteVersion(e)
+		c.report.kindsNewIn07.note(e)
 		if err := c.address(e); err != nil {
 			return c.stop(FileRecipients, "%v", err)
 		}

@@ -82,6 +82,8 @@ type supervisionWriter struct {
 	paths   []event.Offset // those of them that the file tree proves
 	vouched *review.Vouched
 	report  *review.Report
+
+	newKinds newKinds // of the events that the last check has followed
 }
 
 func (w *supervisionWriter) writeFile(name string, write func(io.Writer) error) error {
@@ -98,6 +100,7 @@ func (w *supervisionWriter) disclose(events ...event.Offset) {
 // follow returns a new check that has followed some events and the marker.
 func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error) {
 	check := w.proof.supervisionCheck()
+	w.newKinds = nil
 	for _, o := range append(slices.Clip(events), w.Marker) {
 		if err := w.ctx.Err(); err != nil {
 			return nil, err
@@ -113,6 +116,7 @@ func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error)
 		if err := check.Add(&e, label); err != nil {
 			return nil, err
 		}
+		w.newKinds.note(&e)
 	}
 	return check, nil
 }
@@ -180,6 +184,7 @@ func (w *supervisionWriter) addVerdict() error {
 	if err != nil {
 		return err
 	}
+	result.kindsNewIn07 = w.newKinds
 	result.setSupervision(w.report, w.Losses)
 	w.addCover(w.proof, result, w.report.Lost)
 	if w.proof.cover != "" {

@@ -98,6 +98,14 @@ func TestSupervisionReportCountsFiles(t *testing.T) {
 	d.record(olivia, &event.ContentPolicySet{Policy: "Tickers", Info: info})
 	d.report(allTime, "with the contents of files, flag for unreadable files\n", "scan: 2\n", "password: 0\n",
 		"waiting: 1\n", "removed unread: 1\n", "read and counted correctly")
+
+	d.record(olivia, &event.FileReadingSet{Off: true})
+	unchecked := upload(ravi, "")
+	d.report(allTime, "The reading of files has been off since ", "reading off: 1\n")
+	d.record(olivia, &event.FileReadingSet{})
+	d.record("node:n1", &event.FileRead{File: unchecked.File, Upload: unchecked.Offset, Outcome: event.FileComplete})
+	upload(ravi, "")
+	d.report(allTime, "The reading of files was off from ", "reading off: 1\n", "  read: 0\n", "waiting: 2\n")
 }
 
 func TestSupervisionReportNamesWhoRemovedAFlaggedFile(t *testing.T) {

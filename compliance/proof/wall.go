@@ -97,14 +97,14 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 			p.Corrections = append(p.Corrections, c)
 		}
 	}
-	check := p.wallCheck()
+	check, kinds := p.wallCheck(), new(newKinds)
 	if src.Past != nil {
 		var err error
-		if check, err = src.writePast(ctx, p, out); err != nil {
+		if check, err = src.writePast(ctx, p, kinds, out); err != nil {
 			return err
 		}
 	}
-	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, w) })
+	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, kinds, w) })
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 	if err := p.place(ctx, src.Source, src.Earlier); err != nil {
 		return err
 	}
-	files, err := src.files(p, report)
+	files, err := src.files(p, report, *kinds)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if err == nil {
 			err = out(name, files[name])
@@ -130,10 +130,10 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 }
 
 // follow gives a check the events from p.First on that it needs, writes them as the file entries, and sets p.End.
-func (src *WallSource) follow(p *Proof, check *wall.Check, entries io.Writer) error {
+func (src *WallSource) follow(p *Proof, check *wall.Check, kinds *newKinds, entries io.Writer) error {
 	for p.End = p.First - 1; !check.Over() && int64(p.End) < p.Size; {
 		p.End++
-		at, stored, err := src.add(check, p.End)
+		at, stored, err := src.add(check, kinds, p.End)
 		if err != nil {
 			return err
 		}
@@ -144,8 +144,9 @@ func (src *WallSource) follow(p *Proof, check *wall.Check, entries io.Writer) er
 	return nil
 }
 
-// add gives a check one event, and returns it as the log has it.
-func (src *WallSource) add(check *wall.Check, o event.Offset) (at event.Time, stored []byte, err error) {
+// add gives a check one event, notes it in kinds, and returns it as the log has it.
+func (src *WallSource) add(check *wall.Check, kinds *newKinds, o event.Offset,
+) (at event.Time, stored []byte, err error) {
 	at, stored, label, err := src.Stored(o)
 	if err != nil {
 		return 0, nil, err
@@ -157,6 +158,7 @@ func (src *WallSource) add(check *wall.Check, o event.Offset) (at event.Time, st
 	if err != nil {
 		return 0, nil, fmt.Errorf("event %d: %w", o, err)
 	}
+	kinds.note(&e)
 	return at, stored, nil
 }
 
@@ -170,7 +172,7 @@ func writeFile(ctx context.Context, out func(string, []byte) error, name string,
 }
 
 // files returns the files of a proof that follow from its report.
-func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]byte, err error) {
+func (src *WallSource) files(p *Proof, report *wall.Report, kinds newKinds) (files map[string][]byte, err error) {
 	var labels bytes.Buffer
 	for _, o := range report.Labels {
 		_, _, label, err := src.Stored(o)
@@ -188,6 +190,7 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 	if err != nil {
 		return nil, err
 	}
+	result.kindsNewIn07 = kinds
 	result.setWall(p, report, src.Losses)
 	src.addCover(p, result, report.Gaps)
 	result.correctWall(p, report)
@@ -297,7 +300,7 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 			}
 			bad = errors.Join(bad, check.Add(&e, label))
 		}
-		v.report.noteVersion(&e)
+		v.report.kindsNewIn07.note(&e)
 		if e.Newer && v.newer == nil {
 			v.newer = new(e)
 		}

@@ -133,6 +133,11 @@ func TestReportNamesWhatAdministratorsDidAcross(t *testing.T) {
 		`admin:olivia (no side), room "Notes" (a room of side A): set the topic, at T`,
 		`admin:olivia (no side), room "Deal" (a room of side B): set the topic, at T`)
 	b.wantSection(event.Period{Since: b.now}, onSideTitle, inDeal+"got messages, at T")
+
+	b.now += hour
+	read(rita, &event.Disclosure{Route: "/messages/page", InFiles: true})
+	b.commit(draft(rita, "", &event.MessagesShown{Excerpts: list(event.FileHit{Room: deal, File: "f"})}))
+	b.wantSection(event.Period{Since: b.now}, onSideTitle, inDeal+"got excerpts of files, at T")
 }
 
 func (b bank) adminRead(by event.Principal, read event.AdminRead) {

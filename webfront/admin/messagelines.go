@@ -125,7 +125,7 @@ func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disc
 			"digit, in any case: leave out --case-sensitive or --file-contents")
 	}
 	files, err := core.SearchFiles(r, d, typed, scope)
-	l.own.InFiles, l.anybody.InFiles, scope.Files = files, files, files != nil
+	l.own.InFiles, l.anybody.InFiles = files, files
 	return err
 }
 
@@ -177,20 +177,21 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) e
 		core.WarnOfOtherTexts(w, len(others))
 		others = nil
 	}
-	out, sent := answer.NewStream(w), 0
+	out := &recordedLines{core: a.core, request: r, files: l.own.InFiles, stream: answer.NewStream(w)}
+	sent := 0
 	for line, err := range a.linesOf(r.Context(), l, others) {
 		if err == nil && sent == limit {
 			core.AddLateWarnings(w, []string{"there are more messages: raise --result-size or leave it out"})
 		}
 		if err != nil || sent == limit {
-			return out.End(err)
+			return out.end(err)
 		}
-		if err := out.Add(line); err != nil {
-			return nil // the client has gone
+		if goesOn, err := out.add(line); !goesOn {
+			return err
 		}
 		sent++
 	}
-	return out.End(nil)
+	return out.end(nil)
 }
 
 // linesOf returns the lines of the answer. The other texts of a room are between its messages, by time. Those of

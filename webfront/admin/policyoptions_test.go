@@ -89,6 +89,10 @@ func TestWarningsThatFilesAreNotRead(t *testing.T) {
 		if w.Code != 200 || !strings.Contains(got, step.warning) || (got == "") != (step.warning == "") {
 			t.Errorf("%+v: %d with the warning %q", step, w.Code, got)
 		}
+		overview := p.do("GET", "/compliance-overview", "").Body.String() // `parley doctor` prints its problems
+		if strings.Contains(overview, "reading of files is off") != (step.warning != "") {
+			t.Errorf("%+v: the overview is %s", step, overview)
+		}
 	}
 }
 

@@ -38,7 +38,7 @@ func (a *API) eraseNotesOnBlockedTexts(r *http.Request, approval chat.Request, p
 		return nil
 	}
 	x := removal{a: a, s: a.Pool.State()}
-	quotes := a.Traces.Quotes(x.s, erase.Room, x.hits)
+	quotes := x.a.Traces.QuotesBy(x.s, erase.Room, x.hits)
 	if err := quotes.AddMatched(r.Context(), erase.Events); err != nil {
 		return err
 	}

@@ -64,7 +64,7 @@ type removal struct {
 func (a *API) newRemoval(s *chat.State, room chat.Room, o chat.Origin) *removal {
 	x := &removal{a: a, s: s, room: room, o: o, template: chat.RemoveMessages{Room: room.ID}, firsts: map[uint64]bool{}, from: math.MaxUint64}
 	if a.Traces != nil && s.Uses(event.Format03) {
-		x.quotes = a.Traces.Quotes(s, room.ID, x.hits)
+		x.quotes = x.a.Traces.QuotesBy(s, room.ID, x.hits)
 	}
 	return x
 }
@@ -81,14 +81,15 @@ func (x *removal) resolveHolds(ctx context.Context) error {
 	if s := x.a.Pool.State(); s.Holds().Epoch() != x.s.Holds().Epoch() {
 		x.s = s
 		if x.quotes != nil {
-			x.quotes = x.a.Traces.Quotes(s, x.room.ID, x.hits)
+			x.quotes = x.a.Traces.QuotesBy(s, x.room.ID, x.hits)
 		}
 	}
 	return nil
 }
 
-// hits implements traces.Hits: it searches again, in the rooms that have a hold or a shortest retention.
-func (x *removal) hits(ctx context.Context, query event.Query, before event.Offset) (out []event.RoomID, err error) {
+// hits implements traces.Search: it searches again, in the rooms that have a hold or a shortest retention.
+func (x *removal) hits(ctx context.Context, query event.Query, before event.Offset, withFiles bool,
+) (out []event.RoomID, err error) {
 	if x.keeping == nil {
 		x.keeping = []event.RoomID{}
 		for room := range x.s.Rooms() {
@@ -104,7 +105,7 @@ func (x *removal) hits(ctx context.Context, query event.Query, before event.Offs
 	if err := sel.AsSearch(ctx, x.a.core.Desk()); err != nil {
 		return nil, err
 	}
-	if traces.SearchesFiles(ctx) && sel.Typed != nil {
+	if withFiles && sel.Typed != nil {
 		if sel.InFiles, err = x.a.core.Desk().SearchFiles(ctx, query); err != nil {
 			return nil, err
 		}

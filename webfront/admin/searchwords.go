@@ -86,5 +86,5 @@ func (a *API) checkErasableSearches(ctx context.Context, s *chat.State, events [
 		return chat.Refuse(chat.CodeConflict, "erasing search words needs format 0.5: run `parley pool upgrade finish`")
 	}
 	x := removal{a: a, s: s}
-	return a.Traces.CheckErasable(ctx, s, events, x.hits)
+	return a.Traces.CheckErasableBy(ctx, s, events, x.hits)
 }

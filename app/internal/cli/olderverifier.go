@@ -40,10 +40,8 @@ func (r *verifierRelease) Set(value string) error {
 func (a *app) warnOfOlderVerifier(release verifierRelease, hasVerdictCover bool, checked handover.Checked) {
 	switch {
 	case release == "" || release == verifier07:
-	case len(checked.KindsNewIn07) > 0:
-		a.Warn("this proof still needs parley-verify 0.7, because earlier verifiers cannot check its events " +
-			"of these kinds: " + strings.Join(checked.KindsNewIn07, ", "))
-	case release == verifier06:
+	case release == verifier06 || len(checked.KindsNewIn07) > 0:
+		a.warnOfNewEvents(checked)
 	case hasVerdictCover:
 		a.Warn("this proof still needs parley-verify 0.6, because an older cover would conceal a possible loss of " +
 			"events, or that it is from a trial copy")
@@ -53,5 +51,13 @@ func (a *app) warnOfOlderVerifier(release verifierRelease, hasVerdictCover bool,
 	default:
 		a.Warn("try the recipient's parley-verify before you send this proof. It says that it is too old if the " +
 			"proof has newer features or events, such as receipts of SIP devices")
+	}
+}
+
+// warnOfNewEvents says so if only the verifier of this release knows the events of a proof.
+func (a *app) warnOfNewEvents(checked handover.Checked) {
+	if len(checked.KindsNewIn07) > 0 {
+		a.Warn("this proof needs parley-verify 0.7, because earlier verifiers cannot check its events " +
+			"of these kinds: " + strings.Join(checked.KindsNewIn07, ", "))
 	}
 }

@@ -99,6 +99,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 				"Take copies of shared files from a backup.")
 		}
 		defer a.printVerdict(p.Checked)
+		a.warnOfNewEvents(p.Checked)
 		if f.To == 0 {
 			a.warnOfStalledFeed(cmd.Context(), p.Feed)
 		}

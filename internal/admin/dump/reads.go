@@ -76,7 +76,8 @@ func (r *readers) read(e *event.Envelope, rooms map[event.RoomID]bool) bool {
 	case *event.MessageSearched:
 		return rooms == nil || slices.ContainsFunc(v.Rooms, has)
 	case *event.MessagesShown:
-		return slices.ContainsFunc(v.Shown, func(h event.Hit) bool { return has(h.Room) })
+		return slices.ContainsFunc(v.Shown, func(h event.Hit) bool { return has(h.Room) }) ||
+			slices.ContainsFunc(v.Excerpts, func(h event.FileHit) bool { return has(h.Room) })
 	case *event.FeedSet:
 		all := len(v.Info.Rooms) == 0 || len(v.Info.Categories) > 0 // rooms can move to a category
 		return (all || slices.ContainsFunc(v.Info.Rooms, has)) && (len(v.Info.Kinds) == 0 || slices.ContainsFunc(v.Info.Kinds, hasTexts))

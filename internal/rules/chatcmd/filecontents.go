@@ -1,6 +1,10 @@
 package chatcmd
 
-import "parley/log/event"
+import (
+	"strings"
+
+	"parley/log/event"
+)
 
 // RecordFileRead records the text of a file that was uploaded or imported before. The pool itself gives it.
 //
@@ -21,4 +25,16 @@ type RecordFileRead struct {
 	Outcome event.FileOutcome `wire:"8"`
 	Text    string            `wire:"9"`
 	Matches FileMatches       `wire:"10"` // from State.MatchFile; the leader refuses outdated ones with CodeConflict
+}
+
+// BetweenPassages separates the parts of the Text of an event.ContentMatched about a file.
+const BetweenPassages = "\n\n"
+
+// NameAndPassages splits the Text of a match in a file. Only a blocked upload has a name, which is one line.
+func NameAndPassages(match *event.ContentMatched) (name, passages string) {
+	if match.Outcome != event.OutcomeBlocked {
+		return "", match.Text
+	}
+	name, passages, _ = strings.Cut(match.Text, BetweenPassages)
+	return name, passages
 }

@@ -134,6 +134,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 		for _, h := range v.Shown {
 			room(h.Room)
 		}
+		for _, h := range v.Excerpts {
+			room(h.Room)
+		}
 	case *event.WallSet, *event.RoomsSided:
 		for _, id := range WalledRooms(v) {
 			room(id)

@@ -283,7 +283,8 @@ func (f *deedFilter) concernsRoom(e *event.Envelope) (bool, error) {
 		return true, nil
 	}
 	listed, err := f.d.listedBy(e)
-	return slices.ContainsFunc(listed.Shown, func(h event.Hit) bool { return asked(h.Room) }), err
+	return slices.ContainsFunc(listed.Shown, func(h event.Hit) bool { return asked(h.Room) }) ||
+		slices.ContainsFunc(listed.Excerpts, func(h event.FileHit) bool { return asked(h.Room) }), err
 }
 
 // roomsOf returns the rooms that an event names.

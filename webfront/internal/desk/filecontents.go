@@ -75,38 +75,26 @@ func AppendFileHits(shown []event.FileHit, excerpts []excerpt.OfFile, in *filese
 }
 
 // addExcerpts notes who caused an event, if it has shown excerpts of the subject's files.
-func (t *tally) addExcerpts(e *event.Envelope, shown []event.FileHit, h how) error {
-	isSubject := func(hit event.FileHit) bool { return t.files[hit.File] || t.wholeRoom() && hit.Room == t.ID }
-	isSure := slices.ContainsFunc(shown, isSubject)
-	if isSure || slices.ContainsFunc(shown, func(hit event.FileHit) bool { return t.possibleFiles[hit.File] }) {
-		h.way, h.perhaps = Excerpt, !isSure
+func (t *tally) addExcerpts(e *event.Envelope, h how) {
+	if shown := event.ExcerptsShownBy(e.Event); slices.ContainsFunc(shown, t.mayHaveFile) {
+		h.way, h.perhaps = Excerpt, !slices.ContainsFunc(shown, t.hasFile)
 		t.add(e.By, e.At, h)
 	}
-	return nil
 }
 
-// lookedIntoFiles notes an administrator whose search of the contents of files has shown excerpts of the subject's
-// files, or may have. A message in any room can link to a file, so the rooms of the search limit nothing.
-// mayHaveFound says that a search which lists no hits may have found the subject by a file.
-func (t *tally) lookedIntoFiles(ctx context.Context, e *event.Envelope, read *event.AdminRead, maybe how,
-) (mayHaveFound bool, err error) {
-	if read.Listed {
-		shown, err := t.listedBy(e)
-		if err != nil {
-			return false, err
-		}
-		return false, t.addExcerpts(e, shown.Excerpts, maybe)
-	}
-	scope := read.Scope()
+func (t *tally) hasFile(hit event.FileHit) bool {
+	return t.files[hit.File] || t.wholeRoom() && hit.Room == t.ID
+}
+
+func (t *tally) mayHaveFile(hit event.FileHit) bool {
+	return t.hasFile(hit) || t.possibleFiles[hit.File]
+}
+
+// mayHaveFoundByFile reports whether a search that lists no hits may have found the subject by one of its files.
+func (t *tally) mayHaveFoundByFile(ctx context.Context, scope *event.Disclosure, at event.Offset) (bool, error) {
 	for id := range t.files {
-		found, err := t.mayHaveFoundFile(ctx, &scope, id, e.Offset)
-		if err != nil {
-			return false, err
-		}
-		if found {
-			maybe.way = Excerpt
-			t.add(e.By, e.At, maybe)
-			return true, nil
+		if found, err := t.mayHaveFoundFile(ctx, scope, id, at); found || err != nil {
+			return found, err
 		}
 	}
 	return false, nil

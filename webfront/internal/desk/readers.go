@@ -129,7 +129,6 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		if err := t.visits(ctx); err != nil {
 			return nil, err
 		}
-		kinds = append(kinds, event.KindMessagesShown)
 	}
 	reads, err := t.readsFrom(first, kinds)
 	if err != nil {
@@ -156,14 +155,16 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 }
 
 // readsFrom returns the candidates for what read needs from an event on: the events of some kinds in the room, and
-// privileged reads, as far as they may be in the period.
+// privileged reads, as far as they may be in the period. A message in any room can link to a file, so the rooms of a
+// privileged read do not limit its excerpts.
 func (t *tally) readsFrom(first event.Offset, kinds []event.Kind) (auditindex.Candidates, error) {
 	from, to, err := t.period(t.During)
 	if err != nil {
 		return auditindex.Of(), err
 	}
 	inRoom := auditindex.Rooms(t.ID)
-	questions := []auditindex.All{{inRoom, auditindex.Kinds(kinds...)}, {auditindex.Kinds(event.KindAdminRead)}}
+	privileged := auditindex.Kinds(event.KindAdminRead, event.KindMessagesShown)
+	questions := []auditindex.All{{inRoom, auditindex.Kinds(kinds...)}, {privileged}}
 	found := t.Index.Find(max(first, from), to, questions...)
 	for _, question := range questions { // their own times can be in the period, although the log finds them before it
 		misdated, err := t.Index.Misdated(t.Log, min(from-1, to), question)
@@ -246,8 +247,8 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			t.addDownload(e, v.File, how{})
 		}
 	case *event.MessageSearched:
-		if err := t.addExcerpts(e, v.Excerpts, how{}); err != nil || t.File != "" {
-			return err
+		if t.addExcerpts(e, how{}); t.File != "" {
+			return nil
 		}
 		if len(v.Shown) > 0 {
 			t.gotBy(e, v.Endpoint, Searched, t.rangesOf(v.Shown)...)
@@ -256,12 +257,17 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, selects)
 		}
 	case *event.MessagesShown:
+		if !slices.ContainsFunc(v.Excerpts, t.mayHaveFile) && (t.File != "" || len(t.rangesOf(v.Shown)) == 0) {
+			return nil
+		}
 		asked, err := t.event(e.Offset - 1)
 		if err != nil {
 			return err
 		}
 		if read, ok := asked.Event.(*event.AdminRead); ok {
-			listed(how{way: Looked, purpose: read.Purpose, erased: asked.Erased, via: credentialOf(read)}, v.Shown)
+			looked := how{way: Looked, purpose: read.Purpose, erased: asked.Erased, via: credentialOf(read)}
+			listed(looked, v.Shown)
+			t.addExcerpts(e, looked)
 		}
 	case *event.AdminRead:
 		return t.looked(ctx, e, v)

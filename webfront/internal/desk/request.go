@@ -9,30 +9,19 @@ import (
 	"parley/projections/chat/match"
 )
 
-// looked notes an administrator whose privileged read may have disclosed the subject. The messages of a listed read
-// are noted by its MessagesShown.
+// looked notes an administrator whose privileged read may have disclosed the subject. The messages of a listed read,
+// and all excerpts, are noted by their MessagesShown.
 func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.AdminRead) error {
 	scope := read.Scope()
-	mayHaveExcerpts := scope.InFiles && scope.Files
-	if !scope.Covers(t.ID) && !mayHaveExcerpts {
+	if !scope.Covers(t.ID) {
 		return nil
 	}
 	maybe := how{way: Looked, perhaps: true, purpose: read.Purpose, erased: e.Erased, via: credentialOf(read)}
-	if mayHaveExcerpts {
-		mayHaveFound, err := t.lookedIntoFiles(ctx, e, read, maybe)
-		if err != nil || !scope.Covers(t.ID) {
+	if scope.InFiles && scope.Messages {
+		var err error
+		if scope.InFiles, err = t.mayHaveFoundByFile(ctx, &scope, e.Offset); err != nil {
 			return err
 		}
-		scope.InFiles, scope.Files = mayHaveFound, false // it had no whole files
-	} else if scope.Files && read.Listed { // the display of a review item has passages of its file
-		shown, err := t.listedBy(e)
-		if err != nil {
-			return err
-		}
-		if err := t.addExcerpts(e, shown.Excerpts, maybe); err != nil {
-			return err
-		}
-		scope.Files = len(shown.Excerpts) == 0
 	}
 	if t.Review != nil {
 		report, err := t.Review.reportReadBy(read)

@@ -41,7 +41,9 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 	}
 	out.Unread = match.Unread
 	if match.Written == chatcmd.WrittenFile {
-		add("passage", match.Text)
+		name, passages := chatcmd.NameAndPassages(match)
+		add("file", name)
+		add("passage", passages)
 	} else if item.MessageID == 0 {
 		addAsRead(match.Text, r.AsRead(match.Text, item.Author, item.Match, item.WrittenAt))
 	} else if version := out.versionAt(item.Text); version != nil && !version.ByAdmin {

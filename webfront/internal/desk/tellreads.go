@@ -73,6 +73,9 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		}
 		return what + ": " + read.Filter, nil
 	}
+	if scope.Route == "/messages" && read.Listed { // it follows the record of its search
+		return "Got excerpts of files from a search", nil
+	}
 	what := cmp.Or(readWords[scope.Route], "Read "+scope.Route)
 	if scope.Name != "" {
 		what += " " + quoted(scope.Name)

@@ -216,16 +216,28 @@ func TestItemOfARemovedFileKeepsItsMessageAndWhoRemovedIt(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	const word = "qzjxvkwpfb"
-	r := newTextRoom(t, 1)
-	r.officer.Must(flagFiles)
-	id := r.post(r.alice, "one", r.uploadAndAwaitReading("a kickback "+word))
-	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
-	r.awaitGone(word)
-	items := pooltest.Decode[[]adminapi.ReviewItem](t, r.officer.Must("GET /review/items"))
-	hasLostIt := func(item adminapi.ReviewItem) bool {
-		return item.MessageID == 0 || len(item.Actions) != 1 || strings.HasPrefix(string(item.Actions[0].By), "node:")
-	}
-	if len(items) == 0 || slices.ContainsFunc(items, hasLostIt) {
-		t.Errorf("the items are %+v", items)
+	for _, removal := range []string{`POST %s/messages/remove {"id":1,"remove":true}`, "DELETE %s"} {
+		r := newTextRoom(t, 1)
+		r.officer.Must(flagFiles)
+		r.officer.Must(`PUT /supervisions/All {"user":["alice"]}`)
+		r.post(r.alice, "one", r.uploadAndAwaitReading("a kickback "+word))
+		r.officer.Must(removal, r.path)
+		r.awaitGone(word)
+		hasLostIt := func(item adminapi.ReviewItem) bool {
+			return item.MessageID != 1 || len(item.Actions) != 1 || item.Actions[0].By != "admin:boss"
+		}
+		for _, node := range []string{"live", "rebuilt"} {
+			items := pooltest.Decode[[]adminapi.ReviewItem](t, r.officer.Must("GET /review/items"))
+			if len(items) == 0 || slices.ContainsFunc(items, hasLostIt) {
+				t.Errorf("after %s, the items of a %s node are %+v", removal, node, items)
+			}
+			report := r.pool.Run("supervision", "prove", "All", "--out", filepath.Join(t.TempDir(), "report.zip"))
+			if !strings.Contains(report.Stdout, ": by admin:boss") {
+				t.Errorf("after %s, the report of a %s node does not name the remover: %v", removal, node, report)
+			}
+			r.pool.MustRun("projection", "rebuild", "--all", "--server", r.pool.Nodes[0].ID)
+			r.pool.Nodes[0].AwaitReady()
+			r.pool.AwaitProjections()
+		}
 	}
 }

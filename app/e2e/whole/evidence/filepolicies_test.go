@@ -85,7 +85,11 @@ func TestContentPoliciesCheckFiles(t *testing.T) {
 			t.Errorf("the blocked upload: %v", reply)
 		}
 		_, shown = nextItem()
-		checkContains(t, "the blocked item", shown, "list.csv", `{"text":"ACC-123456","match":true}`)
+		checkContains(t, "the blocked item", shown, `{"field":"file","parts":[{"text":"list.csv"}]}`,
+			`{"text":"ACC-123456","match":true}`)
+		if strings.Count(shown, "list.csv") != 1 {
+			t.Errorf("the name of the blocked file is shown as a passage: %s", shown)
+		}
 	}
 	bot, _ := pool.Bot(pool.Nodes[1], "ann", pooltest.Password, "Deal")
 	if reply := bot.Do("POST /files?name=a.txt ACC-123456"); reply.Status != http.StatusForbidden {

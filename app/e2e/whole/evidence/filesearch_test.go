@@ -107,8 +107,8 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 			{"posted", reader{bob, "excerpt", "", false}, true}, {"hidden", reader{bob, "excerpt", "", false}, false},
 			{"unposted", reader{boss, "excerpt", "page", false}, true},
 			{"posted", reader{boss, "excerpt", "page", false}, false},
-			{"posted", reader{boss, "excerpt", "stream", true}, true},
-			{"hidden", reader{boss, "excerpt", "stream", true}, false},
+			{"posted", reader{boss, "excerpt", "stream", false}, true},
+			{"hidden", reader{boss, "excerpt", "stream", false}, false},
 		} {
 			readers := pooltest.Decode[[]reader](t, r.officer.Must("GET %s/readers?file=%s", r.path, ids[c.fate]))
 			if slices.Contains(readers, c.row) != c.want {
@@ -151,6 +151,19 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	phone.Post(pooltest.RoomURI(other), `<a href="ma-filelink:`+ids["posted"]+`.txt">note.txt</a>`)
 	if got := r.as(r.bob, "GET /messages?file_contents=true&text=falcon&room=%s", other); fileWords(got.Text) == "" {
 		t.Errorf("the link from another room finds nothing: %s", got.Text)
+	}
+	for _, route := range []string{"/messages", "/messages/page"} {
+		r.officer.Must("GET %s?file_contents=true&filter=falcon&room=Other&purpose=link%s", route, route)
+		type reader struct{ Way, Purpose string }
+		readers := pooltest.Decode[[]reader](t, r.officer.Must("GET %s/readers", r.path))
+		if !slices.Contains(readers, reader{"excerpt", "link" + route}) {
+			t.Errorf("%s has shown an excerpt through a link, but the room's readers are %+v", route, readers)
+		}
+	}
+	for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
+		if read, ok := e.Event.(*event.AdminRead); ok && read.Scope().Files && read.What == "message.read" {
+			t.Errorf("a search is recorded as a read of all files in its scope: %+v", read.Disclosed)
+		}
 	}
 	r.officer.Must(`PATCH %s {"members":{"remove":["bob"]}}`, r.path)
 	got := r.as(r.bob, "GET /messages?file_contents=true&text=falcon")

@@ -57,16 +57,18 @@ func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
 	r := newTextRoom(t, 1)
 	r.officer.Must(`POST /rooms {"name":"Legal","category":"Texts"}`)
 	r.pool.MustRun("wall", "new", "Deals", "--between", "domain:a.test", "--and", "domain:b.test")
+	r.officer.Must(`PUT /supervisions/All {"user":["alice"]}`)
+	r.officer.Must(`PUT /feeds/all {"adapter":"jsonl","every":"0s","options":{"dir":%q}}`, t.TempDir())
 	s := &proofSender{t: t, pool: r.pool}
 	check := func(command string, needs07 bool) {
 		t.Helper()
 		files, said := s.zipByCommand(command)
-		if strings.Contains(said, "still needs parley-verify 0.7") != needs07 {
+		if strings.Contains(said, "proof needs parley-verify 0.7") != needs07 {
 			t.Errorf("%s: want a warning: %t, got\n%s", command, needs07, said)
 		}
 		cover, err := fs.ReadFile(files, "index.html")
 		must(t, err)
-		if strings.HasPrefix(command, "case") && strings.Contains(string(cover), "version 0.7 or later") != needs07 {
+		if strings.Contains(string(cover), "version 0.7 or later") != needs07 {
 			t.Errorf("%s: want a cover that asks for version 0.7: %t", command, needs07)
 		}
 	}
@@ -75,6 +77,12 @@ func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
 			check(command+" --for-verifier 0.6", hasReading)
 		}
 		check("case export --for-verifier 0.5", hasReading)
+		check("supervision prove All --for-verifier 0.6", false)
+		r.pool.AwaitErasure() // which waits for the feeds
+		said := s.run("feed prove --feed all --out", t.TempDir()).Stderr
+		if strings.Contains(said, "proof needs parley-verify 0.7") != hasReading {
+			t.Errorf("feed prove: want a warning: %t, got\n%s", hasReading, said)
+		}
 		check("case export --room Desk --for-verifier 0.6", false)
 		check("case export --user alice --for-verifier 0.6", false)
 	}
@@ -82,6 +90,8 @@ func TestProofsForAnOlderVerifierWarnOfNewEvents(t *testing.T) {
 	checkAll(false)
 	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice"))
 	checkAll(true)
+	r.officer.Must(flagFiles)
+	check("supervision prove All --for-verifier 0.6", true)
 
 	for _, option := range []string{"--for-verifier 0.6", "--for-verifier 0.5 --format rsmf", "--earlier-form"} {
 		_, said := s.zipByCommand("case export --withhold-room Desk " + option)

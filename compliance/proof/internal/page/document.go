@@ -12,6 +12,7 @@ type Document struct {
 	// Only in Format4.
 	Verdict *verdict.Verdict
 	Text    string // a report that keeps its lines
+	Needs07 bool   // its events need the verifier of version 0.7
 }
 
 // Figure is a number at the top of a Document.
@@ -50,7 +51,7 @@ func (d *Document) HTML() []byte {
 		s.line(`<h2>The report</h2><pre><code>%s</code></pre>`, escape(d.Text, true))
 	}
 	if d.Verdict != nil {
-		writeCheck(s, d.Format == Format5, d.Verdict)
+		writeCheck(s, d.Needs07, d.Verdict)
 	}
 	s.line(`</main>`)
 	return s.end()

@@ -93,14 +93,14 @@ func (r *Report) RestateLosses(warnings []string) {
 
 // PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
 // The page and the text then also count the violations.
-func (r *Report) PrintVerdict(v verdicts.Verdict) {
+func (r *Report) PrintVerdict(v verdicts.Verdict, needs07 bool) {
 	r.hasCover = true
 	r.Text = plainText(r.document())
 	r.Files[1].Write = content([]byte(r.Text))
 	withoutWarnings := *r
 	withoutWarnings.Gaps = nil
 	document := withoutWarnings.document()
-	document.Format, document.Verdict = page.Format4, &v
+	document.Format, document.Verdict, document.Needs07 = page.Format4, &v, needs07
 	document.Title = "Supervision " + plain.Quote(r.Name) // COMPLETE would contradict a verdict with gaps
 	howToCheck := &document.Sections[len(document.Sections)-1]
 	howToCheck.Title, howToCheck.Lines = "The other files", howToCheck.Lines[1:]
@@ -151,6 +151,9 @@ func (r *Report) findGaps() {
 		add(verdicts.TimeNotCovered, notInForce, when(coveredUntil), when(until))
 	case c.asked.Until > r.To:
 		add(verdicts.TimeNotCovered, "The report does not cover the time after %s.", when(r.To))
+	}
+	for _, warning := range r.pauseWarnings() {
+		add(verdicts.NotCompared, "%s", warning)
 	}
 	for _, lost := range c.restores {
 		r.Gaps = append(r.Gaps, LossWarning(lost.Since, lost.Until))

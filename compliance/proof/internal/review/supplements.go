@@ -19,6 +19,14 @@ type Vouched struct {
 	Erased map[event.Offset]event.Offset `json:"erased"`
 	// Files counts what the supervised people uploaded, by how much of it the pool has read.
 	Files map[event.FileOutcome]int `json:"files,omitempty"`
+	// ReadingOff has the times of the report in which the reading of files was off.
+	ReadingOff []Pause `json:"reading_off,omitempty"`
+}
+
+// Pause is a time in which the reading of files was off.
+type Pause struct {
+	Since event.Time `json:"since"`
+	Until event.Time `json:"until"` // 0: it is still off
 }
 
 // Finder visits those of the events first to last that are of some kinds, with their labels, in order.
@@ -65,7 +73,7 @@ func (c *Check) Vouch(find Finder, lastRemoval LastRemoval) (_ *Vouched, erasure
 	if err != nil {
 		return nil, nil, err
 	}
-	if vouched.Files, err = c.countFiles(find); err != nil {
+	if vouched.Files, vouched.ReadingOff, err = c.countFiles(find); err != nil {
 		return nil, nil, err
 	}
 	var otherTexts []*Item
@@ -107,39 +115,6 @@ func (c *Check) Vouch(find Finder, lastRemoval LastRemoval) (_ *Vouched, erasure
 		}
 	})
 	return vouched, slices.Collect(maps.Keys(c.erasures)), err
-}
-
-// fileRemovedUnread takes the place of an outcome for a file that was removed before it was read.
-const fileRemovedUnread event.FileOutcome = "removed_unread"
-
-// countFiles counts the uploads of the supervised people by their outcomes.
-func (c *Check) countFiles(find Finder) (map[event.FileOutcome]int, error) {
-	outcomes := map[event.Offset]event.FileOutcome{} // by upload
-	endWait := func(upload event.Offset, outcome event.FileOutcome) {
-		if outcomes[upload] == event.FileWaiting {
-			outcomes[upload] = outcome
-		}
-	}
-	kinds := []event.Kind{event.KindFileUploaded, event.KindFileRead, event.KindFilesRemoved}
-	err := find(c.events.First, c.marker, kinds, func(e *event.Envelope) {
-		switch v := e.Event.(type) {
-		case *event.FileUploaded:
-			if c.events.has(e.Offset) && c.supervised[e.By].Has(e.Offset) {
-				outcomes[e.Offset] = event.FileWaiting
-			}
-		case *event.FileRead:
-			endWait(v.Upload, v.Outcome)
-		case *event.FilesRemoved:
-			for _, file := range v.Files {
-				endWait(file.Offset, fileRemovedUnread)
-			}
-		}
-	})
-	counts := map[event.FileOutcome]int{}
-	for _, outcome := range outcomes {
-		counts[outcome]++
-	}
-	return counts, err
 }
 
 // erasureOf returns a function that reports whether an event erases the text of an item that is not closed then.

@@ -328,26 +328,6 @@ func (r *Report) unsupervisedLines() (lines []string) {
 	return lines
 }
 
-// checksFiles reports whether a content policy has ever checked the contents of files. Only then may the words differ
-// from those of release 0.6, whose verifier says that it is too old for such a policy.
-func (r *Report) checksFiles() bool {
-	return slices.ContainsFunc(r.check.changes, func(e *event.Envelope) bool {
-		set, ok := e.Event.(*event.ContentPolicySet)
-		return ok && set.Info.Files
-	})
-}
-
-func (r *Report) fileLines() (lines []string) {
-	if !r.checksFiles() {
-		return nil
-	}
-	for _, outcome := range append(slices.Clip(event.FileOutcomes()), fileRemovedUnread) {
-		lines = append(lines,
-			fmt.Sprintf("%s: %d", strings.ReplaceAll(string(outcome), "_", " "), r.vouched.Files[outcome]))
-	}
-	return lines
-}
-
 func (r *Report) poolLines() []string {
 	reports := sortedItems(r.check.reports)
 	return []string{

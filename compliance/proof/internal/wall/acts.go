@@ -36,7 +36,7 @@ func (c *Check) watch(e *event.Head) {
 		}
 	case *event.MessagesShown:
 		if c.exam == nil {
-			c.adminShown(e, v.Shown)
+			c.adminShown(e, withExcerpts(withHits(nil, v.Shown), v.Excerpts))
 		}
 	default:
 		if e.Kind().Traits().Content == event.ContentRoomText && e.Room != "" {
@@ -53,6 +53,15 @@ func withHits(rooms []event.RoomID, hits []event.Hit) []event.RoomID {
 	}
 	slices.Sort(rooms)
 	return slices.Compact(rooms)
+}
+
+// withExcerpts returns some rooms and those of some files, each once.
+func withExcerpts(rooms []event.RoomID, files []event.FileHit) []event.RoomID {
+	rooms = slices.Clone(rooms)
+	for _, file := range files {
+		rooms = append(rooms, file.Room)
+	}
+	return withHits(rooms, nil)
 }
 
 func (c *Check) act(e *event.Head, what string, rooms ...event.RoomID) {
@@ -128,13 +137,13 @@ func (c *Check) adminRead(e *event.Head, what string, room event.RoomID) {
 }
 
 // adminShown notes the rooms of which an administrator on a side got messages, although the wall would not let them in.
-func (c *Check) adminShown(e *event.Head, shown []event.Hit) {
+func (c *Check) adminShown(e *event.Head, rooms []event.RoomID) {
 	a, seen := c.accounts[e.By], set[*room]{nil: true}
 	if a == nil {
 		return
 	}
-	for _, hit := range shown {
-		r := c.rooms[hit.Room]
+	for _, id := range rooms {
+		r := c.rooms[id]
 		if a.use(r); !seen[r] && r.had&^a.side != 0 && !c.excused(c.wall, a, r) {
 			seen[r] = true
 			c.adminRead(e, "got messages from across the wall", r.id)

@@ -54,15 +54,8 @@ func (c *Check) watchAdministrators(e *event.Head) {
 	case *event.AdminRead:
 		c.noteRead(e, v)
 	case *event.MessagesShown:
-		rooms := set[*room]{}
-		for _, hit := range v.Shown {
-			rooms[c.roomEver(hit.Room)] = true
-		}
-		delete(rooms, nil)
-		for r := range rooms {
-			c.noteKnowledge(e, r)
-			c.noteAdmin(e, adminAct{what: "got messages", room: r}, true)
-		}
+		c.noteShown(e, "got messages", withHits(nil, v.Shown))
+		c.noteShown(e, "got excerpts of files", withExcerpts(nil, v.Excerpts))
 	case *event.RoomCreated:
 		c.noteRoomTexts(e, v.NewTopic, v.NewDescription, "created the room")
 	case *event.RoomChanged:
@@ -83,6 +76,16 @@ func (c *Check) watchAdministrators(e *event.Head) {
 		}
 	case *event.RoomRemoved:
 		c.noteChange(e, "removed the room", false)
+	}
+}
+
+// noteShown notes what an administrator certainly got from some rooms.
+func (c *Check) noteShown(e *event.Head, what string, rooms []event.RoomID) {
+	for _, id := range rooms {
+		if r := c.roomEver(id); r != nil {
+			c.noteKnowledge(e, r)
+			c.noteAdmin(e, adminAct{what: what, room: r}, true)
+		}
 	}
 }
 

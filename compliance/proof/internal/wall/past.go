@@ -207,7 +207,7 @@ func roomsUsed(e *event.Envelope) []event.RoomID {
 	case *event.MessageSearched:
 		return withHits(v.Rooms, v.Shown)
 	case *event.MessagesShown:
-		return withHits(nil, v.Shown)
+		return withExcerpts(withHits(nil, v.Shown), v.Excerpts)
 	case *event.AdminRead:
 		scope := v.Scope()
 		if !passesContent(&scope) {

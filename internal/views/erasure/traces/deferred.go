@@ -44,7 +44,7 @@ func (f *Finder) releasedQuestions(ctx context.Context, holds *holdings) (out []
 		if err != nil {
 			return err
 		}
-		rooms, unlisted, err := f.recordedRooms(ctx, s, e, asked)
+		rooms, unlisted, err := f.recordedRooms(s, e, asked)
 		if err != nil {
 			return err
 		}

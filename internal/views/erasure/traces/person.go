@@ -122,7 +122,7 @@ func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, run
 	p.hits = func(context.Context, event.Query, event.Offset) ([]event.RoomID, error) {
 		return protectedRooms()
 	}
-	p.coverQuestion = f.protection(p.holds, p.hits)
+	p.coverQuestion = f.protection(p.holds, p.hits.asSearch())
 	for _, step := range []func(context.Context) error{p.findEarlierOrders, p.readEvents, p.planNotes, p.planRooms} {
 		if err := step(ctx); err != nil {
 			return nil, err

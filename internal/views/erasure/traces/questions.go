@@ -152,7 +152,7 @@ type Quotes struct {
 	room  event.RoomID
 	pile  pile
 	found map[event.Offset]bool // true: a hold or a shortest retention covers it
-	hits  Hits
+	hits  Search
 	files map[event.FileID]bool // that were added
 
 	held, young []event.Offset
@@ -161,15 +161,19 @@ type Quotes struct {
 	occasion    textkinds.Erasure     // decides which kinds of notes go
 }
 
-// Hits returns the rooms in which a query finds a message from before an offset. If SearchesFiles, the contents of
-// its files count too. It may leave out the rooms that keep nothing.
+// Hits returns the rooms in which a query finds a message from before an offset. It may leave out the rooms that keep
+// nothing.
 type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
 
-type inFilesKey struct{}
+// Search is Hits that can also look into the contents of files.
+type Search func(ctx context.Context, query event.Query, before event.Offset, withFiles bool) ([]event.RoomID, error)
 
-// SearchesFiles reports whether a call of Hits is for a search that looked into the contents of files. That is in the
-// context because released programs can implement Hits, so its parameters cannot change.
-func SearchesFiles(ctx context.Context) bool { return ctx.Value(inFilesKey{}) == true }
+// asSearch returns a Search that ignores the contents of files.
+func (hits Hits) asSearch() Search {
+	return func(ctx context.Context, query event.Query, before event.Offset, _ bool) ([]event.RoomID, error) {
+		return hits(ctx, query, before)
+	}
+}
 
 // Kept counts the searches that keep their words because of a legal hold or a minimum retention.
 type Kept struct{ Held, Young int }
@@ -180,6 +184,11 @@ const pileBytes = 4 << 20
 // Quotes begins a search for the messages of a room that are to be removed. The record of an administrator's search of all rooms
 // does not say where it found something, so hits is asked.
 func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
+	return f.QuotesBy(s, room, hits.asSearch())
+}
+
+// QuotesBy is Quotes for a caller who can search the contents of files.
+func (f *Finder) QuotesBy(s *chat.State, room event.RoomID, hits Search) *Quotes {
 	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{}, files: map[event.FileID]bool{},
 		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}, occasion: textkinds.WithMessage}
 }
@@ -327,7 +336,7 @@ func (q *Quotes) reachOf(asked event.Offset) (reach, error) {
 }
 
 // protection returns a function that says what covers the question at an offset, or returns nil.
-func (f *Finder) protection(holds *holdings, hits Hits,
+func (f *Finder) protection(holds *holdings, search Search,
 ) func(context.Context, event.Offset, *question) (*event.Keep, error) {
 	protectedRooms := sync.OnceValues(holds.protectedRooms)
 	return func(ctx context.Context, o event.Offset, asked *question) (*event.Keep, error) {
@@ -335,12 +344,12 @@ func (f *Finder) protection(holds *holdings, hits Hits,
 		if err != nil {
 			return nil, err
 		}
-		rooms, unlisted, err := f.recordedRooms(ctx, holds.s, e, asked)
+		rooms, unlisted, err := f.recordedRooms(holds.s, e, asked)
 		if err != nil {
 			return nil, err
 		}
 		if unlisted {
-			more, err := hits(context.WithValue(ctx, inFilesKey{}, asked.inFiles), asked.query(), o)
+			more, err := search(ctx, asked.query(), o, asked.inFiles)
 			if err != nil {
 				return nil, err
 			}
@@ -359,6 +368,11 @@ func (f *Finder) protection(holds *holdings, hits Hits,
 
 // CheckErasable refuses unless each of some events is a question that still has its words, and that nothing covers.
 func (f *Finder) CheckErasable(ctx context.Context, s *chat.State, events []event.Offset, hits Hits) error {
+	return f.CheckErasableBy(ctx, s, events, hits.asSearch())
+}
+
+// CheckErasableBy is CheckErasable for a caller who can search the contents of files.
+func (f *Finder) CheckErasableBy(ctx context.Context, s *chat.State, events []event.Offset, hits Search) error {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return err
@@ -393,7 +407,7 @@ func (f *Finder) CheckErasable(ctx context.Context, s *chat.State, events []even
 // recordedRooms returns the rooms that the record of a question names. unlisted says that it is an administrator's
 // search of all rooms, whose hits are not recorded.
 func (f *Finder) recordedRooms(
-	ctx context.Context, s *chat.State, e *event.Envelope, asked *question,
+	s *chat.State, e *event.Envelope, asked *question,
 ) (rooms []event.RoomID, unlisted bool, err error) {
 	rooms = []event.RoomID{asked.roomIn(s)}
 	switch v := e.Event.(type) {

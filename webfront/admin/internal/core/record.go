@@ -83,6 +83,12 @@ func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown [
 	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown, Excerpts: of})
 }
 
+// RecordFurtherExcerpts adds to the record of a search whose answer is a stream the files of which the next lines have
+// excerpts. It does not repeat the words, so that a removal has only one record to erase.
+func (a *Server) RecordFurtherExcerpts(r *http.Request, of []event.FileHit) error {
+	return a.SubmitRead(r, PendingRead{Question: r.URL.Path, Shown: new([]event.Hit), Excerpts: of, sequel: true})
+}
+
 // RecordPolled is RecordRead for requests that monitoring repeats. If the answer has no texts, the same request about
 // the same rooms and people is recorded once an hour.
 func (a *Server) RecordPolled(r *http.Request, scope event.Disclosure) error {
@@ -95,6 +101,7 @@ type PendingRead struct {
 	Question string       // the request, for people who read the audit log; empty: its path and query
 	Shown    *[]event.Hit // all messages of the answer; nil: there is no list
 	hourly   bool         // it shares the record of the same request in this hour
+	sequel   bool         // an earlier record of the request has its words
 
 	Items *[]event.ReviewItem // the review items that the answer displays
 
@@ -109,9 +116,10 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 	}
 	question := cmp.Or(x.Question, questionOf(r))
 	why := strings.TrimSpace(r.URL.Query().Get(Purpose.Name))
-	x.Scope.Words = cmp.Or(x.Scope.Words, r.URL.Query().Get("filter")) // so that a removal finds them
+	if !x.sequel {
+		x.Scope.Words = cmp.Or(x.Scope.Words, r.URL.Query().Get("filter")) // so that a removal finds them
+	}
 	scope := storable(x.Scope)
-	scope.Files = scope.Files || len(x.Excerpts) > 0
 	scope.Route = ask.Route.Path
 	origin := a.OriginOf(ask.Caller, "read", question, why, fmt.Sprint(scope.Rooms, scope.People), a.hour(),
 		fmt.Sprint(ask.Credential), clientAddress(r))

@@ -15,5 +15,8 @@ func (a *Server) SubjectProblems(r *http.Request) []adminapi.Finding {
 	for _, problem := range subjects.Problems(a.Pool.State(), may) {
 		found = append(found, adminapi.Finding{Check: problem.Check, Text: problem.Text})
 	}
+	if may(roles.SupervisionRead) {
+		found = append(found, unreadFilesProblem(a.Pool.State())...)
+	}
 	return found
 }

@@ -119,8 +119,8 @@ func (f *fileFindings) addTerms(policy *oversight.ContentPolicy, found *chatcmd.
 func (d Decider) recordFile(found *fileFindings, by event.Principal, room event.RoomID, file event.FileID) event.Draft {
 	matched := &event.ContentMatched{
 		Outcome: event.OutcomeFlagged, Supervisions: d.State.Oversight.SupervisionsOf(d.State.Dir, by), ForRoom: room,
-		Written: chatcmd.WrittenFile, Matches: found.matches, Text: strings.Join(found.passages, "\n\n"),
-		File: file, Unread: found.unread,
+		Written: chatcmd.WrittenFile, Matches: found.matches, File: file, Unread: found.unread,
+		Text: strings.Join(found.passages, chatcmd.BetweenPassages),
 	}
 	if file == "" {
 		matched.Outcome = event.OutcomeBlocked

@@ -3,6 +3,7 @@ package content
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -50,7 +51,8 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 
 // blockUpload records the name of the file before the passages, because no message will have it.
 func (d Decider) blockUpload(c *rooms.UploadFile, found *fileFindings) (rules.Decision, error) {
-	found.passages = slices.Insert(found.passages, 0, cmp.Or(c.Screening.Name, "(no name)"))
+	name := strings.ReplaceAll(cmp.Or(c.Screening.Name, "(no name)"), "\n", " ")
+	found.passages = slices.Insert(found.passages, 0, name)
 	attempt := []event.Draft{d.recordFile(found, d.By, c.Room, "")}
 	if !found.forTerms {
 		found.field = "file, because its contents cannot be read completely"
