@@ -71,8 +71,8 @@ func (p *Prover) warnOfPrivileged(log *cullingLog, q *adminapi.CaseQuery, plan *
 	return warn("messages with words or a file of a message that a legal hold withholds", quoting)
 }
 
-// markedButNotWithheld returns the messages that legal holds mark to withhold, except those that the export's own hold
-// marks too. The export withholds these with their quotations.
+// markedButNotWithheld returns the messages that legal holds mark to withhold, except those that the export
+// withholds anyway, with their quotations.
 func markedButNotWithheld(q *adminapi.CaseQuery) (marked []choose.Ref) {
 	withheld := map[choose.Ref]bool{}
 	for _, message := range q.WithholdMessages {

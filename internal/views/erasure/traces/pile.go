@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"bytes"
 	"index/suffixarray"
 	"slices"
 	"strings"
@@ -107,18 +108,31 @@ func (p *pile) hasUniqueWord(words []string) bool {
 // quoted reports whether words are a long phrase of one of some messages, or contain one of its numbers.
 func (p *pile) quoted(words []string, among reach) bool {
 	phrase := strings.Join(words, " ")
-	if utf8.RuneCountInString(phrase) >= quotedPhrase && p.hasAmong(phrase, among) {
+	if utf8.RuneCountInString(phrase) >= quotedPhrase && p.hasAll([]string{phrase}, among) {
 		return true
 	}
 	return slices.ContainsFunc(words, func(w string) bool {
-		return isNumber(w, quotedNumber) && p.hasAmong(w, among)
+		return isNumber(w, quotedNumber) && p.hasAll([]string{w}, among)
 	})
 }
 
-// matched reports whether the compliance search finds one of some messages by a question. It finds all that other
-// searches do.
+// matched reports whether a question matches one of some messages. The compliance search finds all that other searches
+// do, except that the filter of a removal also finds one or two characters inside a word.
 func (p *pile) matched(q *question, among reach) bool {
-	query, err := compliancequery.CompileAsWords(q.query(), p.corpus.names)
+	switch {
+	case p.foundBy(q, among):
+		return true
+	case q.match == event.MatchBoolean:
+		return false
+	case q.any:
+		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, among) })
+	}
+	return p.hasAll(q.words, among)
+}
+
+// foundBy reports whether the compliance search finds one of some messages by a question.
+func (p *pile) foundBy(q *question, among reach) bool {
+	query, err := compliancequery.CompileAsWords(q.asTyped(), p.corpus.names)
 	if err != nil { // a refused request can have an invalid query
 		anyTerm := event.Query{Text: strings.Join(words.TypedTerms(q.text), " "), Match: event.MatchOr}
 		query, err = compliancequery.CompileAsWords(anyTerm, p.corpus.names)
@@ -126,10 +140,32 @@ func (p *pile) matched(q *question, among reach) bool {
 	return err == nil && query.Size() > 0 && p.corpus.finds(query, func(i int) bool { return among(&p.messages[i]) })
 }
 
-// hasAmong reports whether one of some messages has a text.
-func (p *pile) hasAmong(text string, among reach) bool {
-	return slices.ContainsFunc(p.index.Lookup([]byte(text), -1), func(at int) bool {
+// asTyped is query without the blanks that match.FoldedWords puts between the characters of a script without spaces.
+// With them, each character would count as a word.
+func (q *question) asTyped() event.Query {
+	joined := *q
+	joined.words = nil
+	for _, word := range q.words {
+		joined.words = append(joined.words, strings.ReplaceAll(word, " ", ""))
+	}
+	return joined.query()
+}
+
+// hasAll reports whether one of some messages has all words, even inside others.
+func (p *pile) hasAll(words []string, among reach) bool {
+	if slices.ContainsFunc(words, func(w string) bool { return !p.has(w) }) {
+		return false
+	}
+	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
+	tried := map[int]bool{} // a long text has a common word thousands of times
+	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
 		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
-		return among(&p.messages[next-1])
+		if tried[next] {
+			return false
+		}
+		tried[next] = true
+		text := p.textOf(next - 1)
+		return among(&p.messages[next-1]) &&
+			!slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })
 	})
 }
