@@ -236,6 +236,23 @@ func (b bank) quarter() {
 	b.must(nora, &chat.ReadHistory{Room: deal, Last: 1})
 }
 
+// A stored report passes only if the verifier writes the same text.
+func TestFirstFormOfAReportListsReadsInTheOrderOfTheHits(t *testing.T) {
+	names := map[event.RoomID]string{deal: "Deal", shared: "Shared"}
+	for _, rooms := range [][]event.RoomID{{deal, shared}, {shared, deal}} {
+		b := newBank(t)
+		b.version = 1
+		b.must(olivia, wallOfDeals(townHall))
+		hits := list(event.Hit{Room: rooms[0], MessageID: 1}, event.Hit{Room: rooms[1], MessageID: 1})
+		b.must(rita, &chat.RecordRead{What: "message.read", Shown: &hits})
+		report := b.verify(b.prove(deals, event.Period{})).WallReport
+		lines := fmt.Sprintf(`across the wall, room %q.*\n.*across the wall, room %q`, names[rooms[0]], names[rooms[1]])
+		if !regexp.MustCompile(lines).MatchString(report) {
+			t.Errorf("want %s in:\n%s", lines, report)
+		}
+	}
+}
+
 func TestReportOfAWall(t *testing.T) {
 	b := newBank(t)
 	b.version = 1

@@ -36,7 +36,7 @@ func (c *Check) watch(e *event.Head) {
 		}
 	case *event.MessagesShown:
 		if c.exam == nil {
-			c.adminShown(e, withExcerpts(withHits(nil, v.Shown), v.Excerpts))
+			c.adminShown(e, v)
 		}
 	default:
 		if e.Kind().Traits().Content == event.ContentRoomText && e.Room != "" {
@@ -137,12 +137,17 @@ func (c *Check) adminRead(e *event.Head, what string, room event.RoomID) {
 }
 
 // adminShown notes the rooms of which an administrator on a side got messages, although the wall would not let them in.
-func (c *Check) adminShown(e *event.Head, rooms []event.RoomID) {
+// It keeps the order of the hits, because stored reports have their lines in that order.
+func (c *Check) adminShown(e *event.Head, shown *event.MessagesShown) {
 	a, seen := c.accounts[e.By], set[*room]{nil: true}
 	if a == nil {
 		return
 	}
-	for _, id := range rooms {
+	var rooms []event.RoomID
+	for _, hit := range shown.Shown {
+		rooms = append(rooms, hit.Room)
+	}
+	for _, id := range append(rooms, withExcerpts(nil, shown.Excerpts)...) {
 		r := c.rooms[id]
 		if a.use(r); !seen[r] && r.had&^a.side != 0 && !c.excused(c.wall, a, r) {
 			seen[r] = true
