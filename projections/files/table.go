@@ -124,7 +124,9 @@ func (t table) redate(now event.Time) error {
 // unlinked replaces what this node has seen of the last messages of files, so that all nodes agree.
 func (t table) unlinked(v *event.FilesUnlinked) error {
 	for _, u := range v.Files {
-		err := t.change(v.ForRoom, u.File, func(f *File) { f.LastMessage, f.LastRemoval = u.LastMessage, u.LastRemoval })
+		err := t.change(v.ForRoom, u.File, func(f *File) {
+			f.LastMessage, f.LastRemoval = u.LastMessage, u.LastRemoval
+		})
 		if err != nil {
 			return err
 		}

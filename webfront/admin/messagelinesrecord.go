@@ -45,7 +45,7 @@ func (o *recordedLines) sendWaiting() (goesOn bool, err error) {
 	}
 	for _, line := range o.waiting {
 		if o.stream.Add(line) != nil {
-			return false, nil // the client has gone
+			return false, nil //nolint:nilerr // the client has gone
 		}
 	}
 	o.waiting, o.excerpts = o.waiting[:0], nil

@@ -232,8 +232,7 @@ var plantedBugs = append([]plantedBug{
 	}},
 	{"erasure", "the text of a removed file is in a data directory", "share-file#1 post#2 clear-room#3", planted.Bug{
 		Name: "a removal leaves the text of a file", File: "webfront/files/clean.go",
-		Is:      "c.Texts = append(c.Texts, f.TextEvents()...)",
-		Becomes: "if !BUG { c.Texts = append(c.Texts, f.TextEvents()...) }",
+		Is: "f.TextEvents(); len(texts) > 0", Becomes: "f.TextEvents(); !BUG && len(texts) > 0",
 	}},
 	{"export and import", "an empty pool refuses an export: rule R1", "deny#7", planted.Bug{
 		Name: "an import applies today's rules to old rows", File: "webfront/transfer/internal/importer/restoring.go",

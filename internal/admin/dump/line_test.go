@@ -216,8 +216,9 @@ func everyKind() []event.Event {
 		&event.FileRead{File: "0aa0a000-0000-4000-8000-00000000000f", Upload: 46, ForRoom: room,
 			Uploader: "sip:bob@contoso.test", Reader: 1, Outcome: event.FileComplete, Text: "sha256-secret"},
 		&event.FileReadingSet{Off: true},
-		&event.FilesUnlinked{ForRoom: room,
-			Files: []event.UnlinkedFile{{File: "0aa0a000-0000-4000-8000-00000000000f", LastMessage: 48, LastRemoval: 50}}},
+		&event.FilesUnlinked{ForRoom: room, Files: []event.UnlinkedFile{
+			{File: "0aa0a000-0000-4000-8000-00000000000f", LastMessage: 48, LastRemoval: 50},
+		}},
 	}
 }
 
