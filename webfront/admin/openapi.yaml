@@ -4601,7 +4601,7 @@ components:
           description: credential and address; with the way feed or account, what gave access
           type: string
         way:
-          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console'
+          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search or a review; administrator: by the admin API or the console'
           type: string
       type: object
     RefusedMessage:

@@ -2,9 +2,11 @@ package ediscovery
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"parley/internal/export/culling/choose"
+	"parley/internal/front/filesearch"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
@@ -20,6 +22,8 @@ type cullingLog struct {
 
 	room    event.RoomID   // the last one that was asked for
 	offsets []event.Offset // of all its messages
+
+	fileTexts *filesearch.Search // nil until the first text is needed
 }
 
 // Scope implements choose.Log. It skips withheld rooms. A removed message has no text, so it is no hit.
@@ -117,4 +121,17 @@ func (l *cullingLog) FileHash(id event.FileID) (string, error) {
 		return "", err
 	}
 	return string(f.SHA256), nil
+}
+
+// FileText implements choose.Log.
+func (l *cullingLog) FileText(id event.FileID) (string, error) {
+	if l.fileTexts == nil {
+		texts, err := filesearch.New(l.ctx, l.prover.Files, l.prover.Log, filesearch.Query{AsOf: math.MaxUint64})
+		if err != nil {
+			return "", err
+		}
+		l.fileTexts = texts
+	}
+	text := l.fileTexts.Text(id)
+	return text, l.fileTexts.Err()
 }

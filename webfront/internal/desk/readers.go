@@ -31,7 +31,7 @@ const (
 // Reader is somebody who got something in one way, under one purpose.
 type Reader struct {
 	Actor
-	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search; administrator: by the admin API or the console"` //nolint:lll // a tag cannot be split
+	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search or a review; administrator: by the admin API or the console"` //nolint:lll // a tag cannot be split
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`
@@ -247,7 +247,7 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			t.addDownload(e, v.File, how{})
 		}
 	case *event.MessageSearched:
-		if t.addExcerpts(e, how{}); t.File != "" {
+		if t.addExcerpts(e, how{erased: e.Erased}); t.File != "" {
 			return nil
 		}
 		if len(v.Shown) > 0 {

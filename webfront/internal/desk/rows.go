@@ -9,7 +9,7 @@ import (
 // ways has the ways in words.
 var ways = map[Way]string{Wrote: "wrote it", Uploaded: "uploaded it", Live: "live, in the room", History: "in the history", Searched: "by a search",
 	Download: "downloaded", Looked: "as an administrator", CouldRead: "could read", Entered: "came into the room",
-	Excerpt:     "an excerpt of a file, by a search",
+	Excerpt:     "an excerpt of a file",
 	ThroughFeed: "through a feed", ThroughAccount: "through another account"}
 
 // second makes a time that spreadsheets read.

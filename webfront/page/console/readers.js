@@ -16,7 +16,7 @@ export const ways = {
   live: "Live, in the room",
   history: "In the history",
   search: "By a search",
-  excerpt: "An excerpt of a file, by a search",
+  excerpt: "An excerpt of a file",
   download: "Downloaded a file",
   administrator: "By a privileged read",
   feed: "Through a feed",

@@ -231,3 +231,17 @@ func checkContains(t *testing.T, what, text string, parts ...string) {
 		}
 	}
 }
+
+func TestFileThatQuotesAWithheldMessageIsWithheld(t *testing.T) {
+	const advice = "zqadvice the payment probably breaches the rules on sanctions"
+	r := newTextRoom(t, 1)
+	withheld := r.post(r.bob, advice)
+	r.post(r.alice, "look", r.uploadAndAwaitReading(advice))
+	r.post(r.bob, "zqproduced")
+	export := r.officer.Must("GET /case/zip?withhold_message=%s/%d=advice", r.id, withheld)
+	exported := pooltest.Decoded(t, export.Text)
+	checkContains(t, "the export", exported, "zqproduced", "Quotes the withheld message of event")
+	if strings.Contains(exported, "zqadvice") {
+		t.Error("the export has the advice")
+	}
+}

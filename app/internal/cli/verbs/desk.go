@@ -87,7 +87,7 @@ func desk() []Verb {
 		ofRoom(Verb{Words: "message readers", Short: "Show who got a message, a file, or anything of a room", Slow: true,
 			Long: "PERHAPS says that the device may not have been listening, " +
 				"that the audit log has a query that may select it, but not its result, " +
-				"or that an erased message may have had the downloaded file.",
+				"or that an erased message may have had the file.",
 			Options: query(id("id", "only of the message with this id, with all its versions and files"), Option{Name: "file", Value: "ID", Help: "only of the file with this id"},
 				since, until, csv, via,
 				Option{Name: "skip", Kind: Number, Value: "N", Help: "leave out the first N rows"}, resultSize),

@@ -22,6 +22,8 @@ type Log interface {
 	Message(Ref) (*event.Envelope, error)
 	// FileHash returns the hash of a file's content, or "" if the file is unknown or empty.
 	FileHash(event.FileID) (string, error)
+	// FileText returns the text that the pool has read from a file, or "" if there is none.
+	FileText(event.FileID) (string, error)
 }
 
 // Ref names a version of a message.

@@ -15,7 +15,7 @@ type post struct {
 	text            string
 	room            event.RoomID // default: "a"
 	replyTo, edits  uint64
-	file            string
+	file, fileText  string
 	outside, erased bool
 	imported        *event.MessageImported
 }
@@ -70,6 +70,11 @@ func (all posts) Message(ref Ref) (*event.Envelope, error) {
 
 // FileHash takes files with the same first letter for copies.
 func (posts) FileHash(file event.FileID) (string, error) { return string(file[:1]), nil }
+
+// FileText implements Log.
+func (all posts) FileText(file event.FileID) (string, error) {
+	return all[slices.IndexFunc(all, func(p post) bool { return p.file == string(file) })].fileText, nil
+}
 
 func (all posts) plan(t *testing.T, request Request) Result {
 	t.Helper()
@@ -185,6 +190,9 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		{post{text: japanese}, post{text: "> 署名しないでください"}, true},
 		{post{text: japanese}, post{text: "転送：" + japanese, room: "b"}, true},
 		{post{text: japanese}, post{text: "明日もよろしくお願いします"}, false},
+		{post{text: advice}, post{text: `The 5" disk says "do not sign"`}, true},
+		{post{text: advice}, post{file: "b1", fileText: "From counsel:\n" + advice}, true},
+		{post{text: advice}, post{file: "b1", fileText: `The label says "do not sign"`}, false},
 		{post{file: "a1"}, post{file: "a1"}, true},
 		{post{file: "a1"}, post{file: "a2", room: "b"}, true},
 		{post{file: "a1"}, post{file: "b1"}, false},

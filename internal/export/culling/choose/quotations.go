@@ -123,8 +123,26 @@ func (w *withheldContent) reasonFor(e *event.Envelope) (how, reason string, err 
 			return quotesWithheld, quoted.reason, nil
 		}
 	}
-	reason, err = w.reasonOfFiles(e, &m)
-	return hasWithheldFile, reason, err
+	if reason, err = w.reasonOfFiles(e, &m); reason != "" || err != nil {
+		return hasWithheldFile, reason, err
+	}
+	reason, err = w.reasonOfFileTexts(e, m.At)
+	return quotesWithheld, reason, err
+}
+
+// reasonOfFileTexts looks for a passage that was pasted into a file. Marks of quotation do not count there, because a
+// long document shares three words with many messages.
+func (w *withheldContent) reasonOfFileTexts(e *event.Envelope, posted event.Time) (string, error) {
+	for _, file := range contents.Linked(e) {
+		text, err := w.log.FileText(file)
+		if err != nil {
+			return "", err
+		}
+		if pasted := w.pastedIn(text, posted); pasted != nil {
+			return pasted.reason, nil
+		}
+	}
+	return "", nil
 }
 
 // reasonOfFiles looks for a withheld file, a copy of one, and a web address of one, which has the file's name.
@@ -176,6 +194,8 @@ var markedQuotations = []*regexp.Regexp{
 	regexp.MustCompile(`(?m)(^[\t\pZ]*>.*\n?){2,}`),         // several such lines
 	regexp.MustCompile(`["“”„«»「『][^"“”„«»」』\n]+["“”«»」』]`), // in double quotation marks, within a line
 	regexp.MustCompile(`["“”„«»「『][^"“”„«»」』]+["“”«»」』]`),   // the same, also across lines
+
+	regexp.MustCompile(`(^|[^\pL\pN])"[^"]+"`), // the same, after a mark for inches, as in 5"
 }
 
 // quotedIn returns a passage that a marked quotation repeats.
