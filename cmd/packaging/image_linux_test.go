@@ -34,10 +34,30 @@ func TestImage(t *testing.T) {
 		if status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pool.Process.Pid)); err != nil || !bytes.Contains(status, []byte("Uid:\t65532\t65532")) {
 			t.Errorf("%s, %v", status, err)
 		}
+		e.uploadAndReadPDF(c)
 		e.stop(pool)
 	})
 	t.Run("compose", compose)
 	t.Run("kubernetes", kubernetes)
+}
+
+// uploadAndReadPDF shows that the sandbox in a container can start the child process that reads files.
+func (e *engine) uploadAndReadPDF(sandbox container) {
+	const upload = `curl="curl --noproxy 127.0.0.1 --insecure --fail --silent --show-error"
+		api=https://127.0.0.1:15012/bots/v1
+		token=$($curl --user alice:parley -X POST $api/token | cut -d'"' -f4)
+		$curl --header "Authorization: Bearer $token" --data-binary @letter.pdf "$api/rooms/Lobby/files?name=a.pdf"`
+	must(e.t, "../../internal/front/filereader/testdata",
+		"nsenter", "--net", "--target", e.hosts[sandbox.host], "sh", "-ec", upload)
+	for late := time.Now().Add(5 * time.Minute); ; time.Sleep(time.Second) {
+		status := e.until(sandbox, "pool file-reading status --json")
+		if strings.Contains(status, `"read":1,`) {
+			return
+		}
+		if time.Now().After(late) {
+			e.t.Fatalf("the PDF file is not read: %s", status)
+		}
+	}
 }
 
 // until runs a command of parley in a container until it succeeds, and returns what it prints.

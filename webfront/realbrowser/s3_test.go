@@ -197,6 +197,29 @@ func TestS3(t *testing.T) {
 		}
 	}
 
+	// The leader reads a file that only the bucket has.
+	fileReading := func(command ...string) string {
+		t.Helper()
+		args := slices.Concat([]string{"pool", "file-reading"}, command, []string{"--dir", p.dir, "--json"})
+		out, err := exec.CommandContext(t.Context(), p.parley, args...).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v: %v\n%s", command, err, out)
+		}
+		return string(out)
+	}
+	fileReading("off", "--reason", "until the nodes have no copies")
+	const late = "late: read from the bucket"
+	files[upload(late)] = late
+	evict()
+	fileReading("on")
+	till(t, "the three small files are read", func() bool {
+		return strings.Contains(fileReading("status"), `"read":3,`)
+	})
+	till(t, "a node has a copy again", func() bool {
+		_, got := u.get(before)
+		return got == files[before]
+	})
+
 	// Archives, cases and backups have the contents too.
 	evict()
 	archive, exported := t.TempDir(), filepath.Join(t.TempDir(), "case")
