@@ -283,7 +283,8 @@ func sameCmd(ts *testscript.TestScript, neg bool, args []string) {
 // testKey is the key of the script's test in its environment.
 type testKey struct{}
 
-// portsCmd sets BASE to a base port for node n1, or for N nodes:
+// portsCmd sets BASE to a base port for node n1, or for N nodes. The port BASE itself can belong to another script, so
+// use SPARE_PORT for a port that no node has:
 //
 //	ports [N]
 func portsCmd(ts *testscript.TestScript, _ bool, args []string) {
@@ -295,6 +296,7 @@ func portsCmd(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	first := freeport.Program.Ports(ts.Value(testKey{}).(*testing.T), 10*nodes)
 	ts.Setenv("BASE", fmt.Sprint(first-10))
+	ts.Setenv("SPARE_PORT", fmt.Sprint(first+9))
 	ts.Setenv("PEER1", fmt.Sprint("127.0.0.1:", first+3)) // where the other nodes reach n1
 }
 
