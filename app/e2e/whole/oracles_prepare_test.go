@@ -60,10 +60,21 @@ func (w *world) compareWithOrdinaryRestore(restored, ordinary *pooltest.Pool) {
 	if got, want := restored.RestoredHistory(), ordinary.RestoredHistory(); got != want {
 		w.report(preparationOracle, otherHistory, "%+v, and not %+v", got, want)
 	}
-	want := w.wordsOnDisk(ordinary.Dir, fileContent)
-	if d := differences(want, w.wordsOnDisk(restored.Dir, fileContent)); d != "" {
+	if d := differences(w.wordsOfSharedFiles(ordinary), w.wordsOfSharedFiles(restored)); d != "" {
 		w.report(preparationOracle, otherSharedFiles, "%s", d)
 	}
+}
+
+// wordsOfSharedFiles looks only into the directories of shared files, because the audit log has their texts too.
+func (w *world) wordsOfSharedFiles(restored *pooltest.Pool) wordSet {
+	words := wordSet{}
+	for _, node := range restored.Nodes {
+		dir := filepath.Join(node.Data, datadir.Files)
+		if _, err := os.Stat(dir); err == nil {
+			maps.Copy(words, w.wordsOnDisk(dir, fileContent))
+		}
+	}
+	return words
 }
 
 // indexedWords returns the messages in the search index of each node of a pool that has not been started.
