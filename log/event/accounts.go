@@ -21,6 +21,9 @@ type UserInfo struct {
 	Title string `wire:"13" json:",omitempty" since:"v0.5" hidden:"label"` // job title; the user cannot change it
 
 	Bot bool `wire:"14" json:",omitempty" since:"v0.6" siem:"send"` // an administrator made the account for a program
+
+	// GuestUntil is when the access of a guest ends; 0: the account is not a guest's.
+	GuestUntil Time `wire:"15" json:",omitempty" since:"v0.7" siem:"send"`
 }
 
 // Active reports whether neither an administrator nor its directory has disabled the account.
@@ -53,7 +56,8 @@ func (*UserCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Created the account {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Created the {{if .Info.GuestUntil}}guest {{end}}account {{.User.Address}}",
 	}
 }
 

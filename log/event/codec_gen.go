@@ -921,6 +921,7 @@ func (m *CategoryInfo) Code(c *wire.Coder) {
 	c.Bool(15, &m.NoCorrections)
 	c.Bool(16, &m.Direct)
 	wire.Uint(c, 17, &m.KeepDays)
+	c.Bool(18, &m.Guests)
 }
 
 func (m *CategoryRemoved) code(c *wire.Coder) {
@@ -2263,6 +2264,7 @@ func (m *UserInfo) Code(c *wire.Coder) {
 	c.Sub(12, m.Origin.Code)
 	wire.Str(c, 13, &m.Title)
 	c.Bool(14, &m.Bot)
+	wire.Int(c, 15, &m.GuestUntil)
 }
 
 func (m *UserRemoved) code(c *wire.Coder) {

@@ -25,6 +25,8 @@ type CategoryInfo struct {
 	Direct bool `wire:"16" json:",omitempty" since:"v0.3" siem:"send"`
 	// the shortest retention: nothing younger in its rooms is erased; 0: none
 	KeepDays uint64 `wire:"17" json:",omitempty" since:"v0.3" siem:"send"`
+	// guests can be members of its rooms; every other category denies them
+	Guests bool `wire:"18" json:",omitempty" since:"v0.7" siem:"send"`
 }
 
 // CategoryCreated creates a category.
