@@ -1,5 +1,7 @@
 package event
 
+import "slices"
+
 // GroupsClaimed says that the single sign-on provider's groups claim differs from the groups of User. The changes that
 // apply at once follow as GroupChanged. The event lists all that waits for an administrator from now on.
 //
@@ -8,6 +10,8 @@ type GroupsClaimed struct {
 	User     Principal      `wire:"1" siem:"send"`
 	AtSignIn bool           `wire:"2" siem:"send"` // false: at a renewal
 	Waiting  WaitingChanges `wire:"3" hidden:"label"`
+	// Missing says that the provider has left the claim out, which counts as an empty list: see GroupsClaimSeen.
+	Missing bool `wire:"4" json:",omitempty" since:"v0.7" siem:"send"`
 }
 
 // WaitingChanges is what a person would leave according to the provider, and stays in until an administrator accepts.
@@ -47,5 +51,40 @@ func (*GroupsAccepted) traits() KindTraits {
 		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "Accepted the single sign-on provider's groups for {{.User.Address}}",
 		About:    about(func(e *GroupsAccepted) Principal { return e.User }),
+	}
+}
+
+// GroupsClaimSeen says how the provider sends the groups claim of User. It is recorded only if that has changed.
+//
+//wiregen:kind 117
+type GroupsClaimSeen struct {
+	User Principal `wire:"1"`
+	Form ClaimForm `wire:"2" hidden:"label"`
+}
+
+// ClaimForm is what the pool remembers of a person's groups claim, besides the memberships.
+type ClaimForm struct {
+	Name string `wire:"1"` // of the claim
+	// The kinds of answer that have carried the claim. Providers omit the claim of somebody without a group, so a claim
+	// that is missing from such an answer counts as an empty list.
+	InIDToken  bool `wire:"2" json:",omitempty"`
+	InUserInfo bool `wire:"3" json:",omitempty"`
+	// Unmatched has a few of the values that no group of the pool has, for `parley doctor`.
+	Unmatched []string `wire:"4" json:",omitempty"`
+}
+
+// Equal reports whether two forms are the same.
+func (f ClaimForm) Equal(other ClaimForm) bool {
+	return f.Name == other.Name && f.InIDToken == other.InIDToken && f.InUserInfo == other.InUserInfo &&
+		slices.Equal(f.Unmatched, other.Unmatched)
+}
+
+func (*GroupsClaimSeen) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.7", CausedBy: ByNode, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Reveals: RevealsNothing,
+		Sentence: "Noted how the single sign-on provider sends the groups of {{.User.Address}}",
+		About:    about(func(e *GroupsClaimSeen) Principal { return e.User }),
 	}
 }

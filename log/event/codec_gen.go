@@ -8,159 +8,162 @@ import (
 
 // The kinds.
 const (
-	KindPoolFormed            Kind = 1
-	KindNodeStarted           Kind = 2
-	KindNodeLost              Kind = 3
-	KindJoined                Kind = 10
-	KindParted                Kind = 11
-	KindPosted                Kind = 12
-	KindHistoryRead           Kind = 13
-	KindMessageSearched       Kind = 14
-	KindMessagesRemoved       Kind = 15
-	KindFileUploaded          Kind = 16
-	KindFileDownloaded        Kind = 17
-	KindInvited               Kind = 18
-	KindInvitationsRead       Kind = 19
-	KindCategoryCreated       Kind = 20
-	KindCategoryChanged       Kind = 21
-	KindCategoryRemoved       Kind = 22
-	KindRoomCreated           Kind = 23
-	KindRoomChanged           Kind = 24
-	KindRoomRemoved           Kind = 25
-	KindAddInCreated          Kind = 26
-	KindAddInChanged          Kind = 27
-	KindAddInRemoved          Kind = 28
-	KindUserCreated           Kind = 30
-	KindUserChanged           Kind = 31
-	KindUserRemoved           Kind = 32
-	KindGroupCreated          Kind = 33
-	KindGroupChanged          Kind = 34
-	KindGroupRemoved          Kind = 35
-	KindUnitCreated           Kind = 36
-	KindUnitChanged           Kind = 37
-	KindUnitRemoved           Kind = 38
-	KindUserRenamed           Kind = 39
-	KindSettingPublished      Kind = 40
-	KindSettingRemoved        Kind = 41
-	KindAdminRead             Kind = 42
-	KindTokenIssued           Kind = 43
-	KindTokenRevoked          Kind = 44
-	KindMessageImported       Kind = 45
-	KindAdminRefused          Kind = 46
-	KindFilesRemoved          Kind = 47
-	KindFormerAddressImported Kind = 48
-	KindFeedClaimed           Kind = 50
-	KindFeedCut               Kind = 51
-	KindFeedReceipt           Kind = 52
-	KindFeedSet               Kind = 53
-	KindFeedRemoved           Kind = 54
-	KindFeedPaused            Kind = 55
-	KindFeedResumed           Kind = 56
-	KindPolicySet             Kind = 60
-	KindPolicyRemoved         Kind = 61
-	KindPolicyGranted         Kind = 62
-	KindConfigurationSet      Kind = 63
-	KindConfigurationRemoved  Kind = 64
-	KindComplianceSet         Kind = 65
-	KindComplianceRemoved     Kind = 66
-	KindAdminChanged          Kind = 67
-	KindEndpointSet           Kind = 68
-	KindEndpointRemoved       Kind = 69
-	KindActiveServersSet      Kind = 70
-	KindPoolPlaced            Kind = 71
-	KindHoldSet               Kind = 72
-	KindHoldReleased          Kind = 73
-	KindMessagesPurged        Kind = 74
-	KindTextsErased           Kind = 75
-	KindHoldResolved          Kind = 76
-	KindHoldTermsSet          Kind = 77
-	KindHoldMarksSet          Kind = 78
-	KindHoldExported          Kind = 79
-	KindFileRead              Kind = 80
-	KindFileReadingSet        Kind = 81
-	KindFilesUnlinked         Kind = 82
-	KindSigningKeyRotated     Kind = 84
-	KindPoolRecovered         Kind = 85
-	KindFormatRaised          Kind = 86
-	KindCommandKeySet         Kind = 87
-	KindVotersChosen          Kind = 88
-	KindSignedIn              Kind = 100
-	KindSignedOut             Kind = 101
-	KindSignInsRefused        Kind = 102
-	KindAccountBound          Kind = 103
-	KindAccountUnbound        Kind = 104
-	KindSignInConfirmed       Kind = 105
-	KindProviderLoggedOut     Kind = 106
-	KindDevicePasswordIssued  Kind = 107
-	KindDeviceRuleSet         Kind = 108
-	KindGroupsClaimed         Kind = 115
-	KindGroupsAccepted        Kind = 116
-	KindFeedReleased          Kind = 120
-	KindEnrolmentLinkIssued   Kind = 126
-	KindReadMarkersMoved      Kind = 129
-	KindMarked                Kind = 130
-	KindThreadMarked          Kind = 131
-	KindProfileSet            Kind = 132
-	KindPictureSet            Kind = 133
-	KindProfileCleared        Kind = 134
-	KindPictureSynced         Kind = 135
-	KindErasureOrdered        Kind = 136
-	KindDirectorySet          Kind = 140
-	KindDirectoryRemoved      Kind = 141
-	KindDirectorySynced       Kind = 142
-	KindReacted               Kind = 143
-	KindPinned                Kind = 144
-	KindSidebarSet            Kind = 146
-	KindTopicFeedSeen         Kind = 147
-	KindPreferencesSet        Kind = 148
-	KindPasswordLinkIssued    Kind = 153
-	KindReasonGiven           Kind = 158
-	KindMessagesShown         Kind = 159
-	KindWallSet               Kind = 160
-	KindWallRemoved           Kind = 161
-	KindRoomsSided            Kind = 162
-	KindCrossingAsked         Kind = 163
-	KindCrossingApproved      Kind = 164
-	KindCrossingEnded         Kind = 165
-	KindMessagesHidden        Kind = 170
-	KindBotTokenIssued        Kind = 171
-	KindMembersListed         Kind = 172
-	KindApprovalsSet          Kind = 175
-	KindApprovalAsked         Kind = 176
-	KindApprovalGiven         Kind = 177
-	KindApprovalDropped       Kind = 178
-	KindDelivered             Kind = 180
-	KindReceived              Kind = 181
-	KindContactsChanged       Kind = 183
-	KindStatusPublished       Kind = 184
-	KindTraceStarted          Kind = 187
-	KindIndexMarked           Kind = 188
-	KindIndexCommitted        Kind = 189
-	KindContentPolicySet      Kind = 190
-	KindContentPolicyRemoved  Kind = 191
-	KindContentMatched        Kind = 192
-	KindSupervisionSet        Kind = 193
-	KindSupervisionRemoved    Kind = 194
-	KindReviewPeriodOpened    Kind = 195
-	KindReviewPeriodClosed    Kind = 196
-	KindMessageReported       Kind = 197
-	KindMessageReviewed       Kind = 198
-	KindReportNoted           Kind = 199
-	KindFactorAdded           Kind = 205
-	KindFactorRemoved         Kind = 206
-	KindFactorUsed            Kind = 207
-	KindFactorRefused         Kind = 208
-	KindFactorsReset          Kind = 209
-	KindFactorRuleSet         Kind = 210
-	KindPushSubscribed        Kind = 211
-	KindDeletionPaused        Kind = 220
-	KindPoolResumed           Kind = 221
-	KindTimeSkipped           Kind = 230
-	KindClockCorrected        Kind = 231
-	KindNodeSettingsChanged   Kind = 235
-	KindFeedHoldChanged       Kind = 240
-	KindFeedRetired           Kind = 241
-	KindWallRefused           Kind = 253
+	KindPoolFormed               Kind = 1
+	KindNodeStarted              Kind = 2
+	KindNodeLost                 Kind = 3
+	KindJoined                   Kind = 10
+	KindParted                   Kind = 11
+	KindPosted                   Kind = 12
+	KindHistoryRead              Kind = 13
+	KindMessageSearched          Kind = 14
+	KindMessagesRemoved          Kind = 15
+	KindFileUploaded             Kind = 16
+	KindFileDownloaded           Kind = 17
+	KindInvited                  Kind = 18
+	KindInvitationsRead          Kind = 19
+	KindCategoryCreated          Kind = 20
+	KindCategoryChanged          Kind = 21
+	KindCategoryRemoved          Kind = 22
+	KindRoomCreated              Kind = 23
+	KindRoomChanged              Kind = 24
+	KindRoomRemoved              Kind = 25
+	KindAddInCreated             Kind = 26
+	KindAddInChanged             Kind = 27
+	KindAddInRemoved             Kind = 28
+	KindUserCreated              Kind = 30
+	KindUserChanged              Kind = 31
+	KindUserRemoved              Kind = 32
+	KindGroupCreated             Kind = 33
+	KindGroupChanged             Kind = 34
+	KindGroupRemoved             Kind = 35
+	KindUnitCreated              Kind = 36
+	KindUnitChanged              Kind = 37
+	KindUnitRemoved              Kind = 38
+	KindUserRenamed              Kind = 39
+	KindSettingPublished         Kind = 40
+	KindSettingRemoved           Kind = 41
+	KindAdminRead                Kind = 42
+	KindTokenIssued              Kind = 43
+	KindTokenRevoked             Kind = 44
+	KindMessageImported          Kind = 45
+	KindAdminRefused             Kind = 46
+	KindFilesRemoved             Kind = 47
+	KindFormerAddressImported    Kind = 48
+	KindFeedClaimed              Kind = 50
+	KindFeedCut                  Kind = 51
+	KindFeedReceipt              Kind = 52
+	KindFeedSet                  Kind = 53
+	KindFeedRemoved              Kind = 54
+	KindFeedPaused               Kind = 55
+	KindFeedResumed              Kind = 56
+	KindPolicySet                Kind = 60
+	KindPolicyRemoved            Kind = 61
+	KindPolicyGranted            Kind = 62
+	KindConfigurationSet         Kind = 63
+	KindConfigurationRemoved     Kind = 64
+	KindComplianceSet            Kind = 65
+	KindComplianceRemoved        Kind = 66
+	KindAdminChanged             Kind = 67
+	KindEndpointSet              Kind = 68
+	KindEndpointRemoved          Kind = 69
+	KindActiveServersSet         Kind = 70
+	KindPoolPlaced               Kind = 71
+	KindHoldSet                  Kind = 72
+	KindHoldReleased             Kind = 73
+	KindMessagesPurged           Kind = 74
+	KindTextsErased              Kind = 75
+	KindHoldResolved             Kind = 76
+	KindHoldTermsSet             Kind = 77
+	KindHoldMarksSet             Kind = 78
+	KindHoldExported             Kind = 79
+	KindFileRead                 Kind = 80
+	KindFileReadingSet           Kind = 81
+	KindFilesUnlinked            Kind = 82
+	KindSigningKeyRotated        Kind = 84
+	KindPoolRecovered            Kind = 85
+	KindFormatRaised             Kind = 86
+	KindCommandKeySet            Kind = 87
+	KindVotersChosen             Kind = 88
+	KindSignedIn                 Kind = 100
+	KindSignedOut                Kind = 101
+	KindSignInsRefused           Kind = 102
+	KindAccountBound             Kind = 103
+	KindAccountUnbound           Kind = 104
+	KindSignInConfirmed          Kind = 105
+	KindProviderLoggedOut        Kind = 106
+	KindDevicePasswordIssued     Kind = 107
+	KindDeviceRuleSet            Kind = 108
+	KindGroupsClaimed            Kind = 115
+	KindGroupsAccepted           Kind = 116
+	KindGroupsClaimSeen          Kind = 117
+	KindMonitoringNoticeSet      Kind = 118
+	KindMonitoringNoticeAccepted Kind = 119
+	KindFeedReleased             Kind = 120
+	KindEnrolmentLinkIssued      Kind = 126
+	KindReadMarkersMoved         Kind = 129
+	KindMarked                   Kind = 130
+	KindThreadMarked             Kind = 131
+	KindProfileSet               Kind = 132
+	KindPictureSet               Kind = 133
+	KindProfileCleared           Kind = 134
+	KindPictureSynced            Kind = 135
+	KindErasureOrdered           Kind = 136
+	KindDirectorySet             Kind = 140
+	KindDirectoryRemoved         Kind = 141
+	KindDirectorySynced          Kind = 142
+	KindReacted                  Kind = 143
+	KindPinned                   Kind = 144
+	KindSidebarSet               Kind = 146
+	KindTopicFeedSeen            Kind = 147
+	KindPreferencesSet           Kind = 148
+	KindPasswordLinkIssued       Kind = 153
+	KindReasonGiven              Kind = 158
+	KindMessagesShown            Kind = 159
+	KindWallSet                  Kind = 160
+	KindWallRemoved              Kind = 161
+	KindRoomsSided               Kind = 162
+	KindCrossingAsked            Kind = 163
+	KindCrossingApproved         Kind = 164
+	KindCrossingEnded            Kind = 165
+	KindMessagesHidden           Kind = 170
+	KindBotTokenIssued           Kind = 171
+	KindMembersListed            Kind = 172
+	KindApprovalsSet             Kind = 175
+	KindApprovalAsked            Kind = 176
+	KindApprovalGiven            Kind = 177
+	KindApprovalDropped          Kind = 178
+	KindDelivered                Kind = 180
+	KindReceived                 Kind = 181
+	KindContactsChanged          Kind = 183
+	KindStatusPublished          Kind = 184
+	KindTraceStarted             Kind = 187
+	KindIndexMarked              Kind = 188
+	KindIndexCommitted           Kind = 189
+	KindContentPolicySet         Kind = 190
+	KindContentPolicyRemoved     Kind = 191
+	KindContentMatched           Kind = 192
+	KindSupervisionSet           Kind = 193
+	KindSupervisionRemoved       Kind = 194
+	KindReviewPeriodOpened       Kind = 195
+	KindReviewPeriodClosed       Kind = 196
+	KindMessageReported          Kind = 197
+	KindMessageReviewed          Kind = 198
+	KindReportNoted              Kind = 199
+	KindFactorAdded              Kind = 205
+	KindFactorRemoved            Kind = 206
+	KindFactorUsed               Kind = 207
+	KindFactorRefused            Kind = 208
+	KindFactorsReset             Kind = 209
+	KindFactorRuleSet            Kind = 210
+	KindPushSubscribed           Kind = 211
+	KindDeletionPaused           Kind = 220
+	KindPoolResumed              Kind = 221
+	KindTimeSkipped              Kind = 230
+	KindClockCorrected           Kind = 231
+	KindNodeSettingsChanged      Kind = 235
+	KindFeedHoldChanged          Kind = 240
+	KindFeedRetired              Kind = 241
+	KindWallRefused              Kind = 253
 )
 
 var declaredKinds = []row{
@@ -251,6 +254,9 @@ var declaredKinds = []row{
 	rowOf[DeviceRuleSet](),
 	rowOf[GroupsClaimed](),
 	rowOf[GroupsAccepted](),
+	rowOf[GroupsClaimSeen](),
+	rowOf[MonitoringNoticeSet](),
+	rowOf[MonitoringNoticeAccepted](),
 	rowOf[FeedReleased](),
 	rowOf[EnrolmentLinkIssued](),
 	rowOf[ReadMarkersMoved](),
@@ -579,6 +585,15 @@ func (*GroupsClaimed) Kind() Kind { return KindGroupsClaimed }
 
 // Kind implements Event.
 func (*GroupsAccepted) Kind() Kind { return KindGroupsAccepted }
+
+// Kind implements Event.
+func (*GroupsClaimSeen) Kind() Kind { return KindGroupsClaimSeen }
+
+// Kind implements Event.
+func (*MonitoringNoticeSet) Kind() Kind { return KindMonitoringNoticeSet }
+
+// Kind implements Event.
+func (*MonitoringNoticeAccepted) Kind() Kind { return KindMonitoringNoticeAccepted }
 
 // Kind implements Event.
 func (*FeedReleased) Kind() Kind { return KindFeedReleased }
@@ -933,6 +948,14 @@ func (m *Claim) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Wall)
 	wire.Uint(c, 2, &m.Side)
 	wire.Strs(c, 3, &m.Rooms)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ClaimForm) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Name)
+	c.Bool(2, &m.InIDToken)
+	c.Bool(3, &m.InUserInfo)
+	wire.Strs(c, 4, &m.Unmatched)
 }
 
 func (m *ClockCorrected) code(c *wire.Coder) {
@@ -1423,10 +1446,16 @@ func (m *GroupsAccepted) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 }
 
+func (m *GroupsClaimSeen) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	c.Sub(2, m.Form.Code)
+}
+
 func (m *GroupsClaimed) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	c.Bool(2, &m.AtSignIn)
 	c.Sub(3, m.Waiting.Code)
+	c.Bool(4, &m.Missing)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1619,6 +1648,14 @@ func (m *Meta) code(c *wire.Coder) {
 	c.Fixed(4, m.Command[:])
 	c.Bool(5, &m.Salted)
 	wire.Int(c, 6, &m.Ahead)
+}
+
+func (m *MonitoringNoticeAccepted) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Version)
+}
+
+func (m *MonitoringNoticeSet) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Text)
 }
 
 func (m *NodeLost) code(c *wire.Coder) {

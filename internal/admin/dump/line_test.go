@@ -219,6 +219,10 @@ func everyKind() []event.Event {
 		&event.FilesUnlinked{ForRoom: room, Files: []event.UnlinkedFile{
 			{File: "0aa0a000-0000-4000-8000-00000000000f", LastMessage: 48, LastRemoval: 50},
 		}},
+		&event.GroupsClaimSeen{User: "sip:bob@contoso.test",
+			Form: event.ClaimForm{Name: "groups", InIDToken: true, Unmatched: []string{"/research"}}},
+		&event.MonitoringNoticeSet{Text: "Chats are recorded.\nOfficers may read them."},
+		&event.MonitoringNoticeAccepted{Version: 46},
 	}
 }
 

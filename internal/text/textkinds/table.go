@@ -216,6 +216,7 @@ var (
 			event.KindPoolFormed: "Domain PoolURI", event.KindSigningKeyRotated: "Reason",
 			event.KindPoolRecovered: "Reason", event.KindCrossingAsked: "Reason",
 			event.KindDirectorySet: "Directory Info", event.KindNodeSettingsChanged: "Changes",
+			event.KindGroupsClaimSeen: "Form", event.KindMonitoringNoticeSet: "Text",
 		},
 		Owner: Organisation, SeenBy: Administrators, Searched: NotSearched,
 		Erased: Never, Stays: ofOrganisation,

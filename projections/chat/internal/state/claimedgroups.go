@@ -3,6 +3,7 @@ package state
 import (
 	"iter"
 	"slices"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
@@ -17,6 +18,9 @@ type claimNote struct {
 	signedIn event.Offset         `wire:"3"` // sign-ins before it may repeat outdated groups
 	changed  event.Offset         `wire:"4"` // when its mapped groups or what waits last changed, also by hand
 	renewing bool                 `wire:"5"` // the sign-in that is confirmed next has brought other groups
+
+	form      event.ClaimForm `wire:"6"` // zero: the claim has not been seen since format 0.7
+	missingAt event.Time      `wire:"7"` // of the last change, if that followed from a missing claim
 }
 
 func (n *claimNote) key() event.Principal { return n.user }
@@ -68,6 +72,37 @@ func (s *State) ClaimOvertaken(user event.Principal, sent, signedIn event.Offset
 	return sent < note.changed || signedIn < note.signedIn
 }
 
+// ClaimForm returns how the provider has sent the groups claim of an account. It is zero if that is not known.
+func (s *State) ClaimForm(user event.Principal) event.ClaimForm {
+	note, _ := s.claimNotes.Value(user)
+	return note.form
+}
+
+// ClaimWasMissing reports whether the last change of an account's groups by the provider followed from a missing claim.
+func (s *State) ClaimWasMissing(user event.Principal) bool {
+	note, _ := s.claimNotes.Value(user)
+	return note.missingAt != 0
+}
+
+// MissingClaimsPerHour is how many people in an hour leave their groups because their claim is missing. If the claim of
+// more is missing, somebody has probably broken the provider's setup.
+const MissingClaimsPerHour = 10
+
+// TooManyClaimsMissing reports whether the claim has gone missing for MissingClaimsPerHour other people in the hour
+// before a time.
+func (s *State) TooManyClaimsMissing(user event.Principal, now event.Time) bool {
+	others := 0
+	for note := range s.claimNotes.All() {
+		if note.missingAt != 0 && note.user != user && time.Duration(now-note.missingAt).Abs() < time.Hour {
+			others++
+		}
+		if others == MissingClaimsPerHour {
+			return true
+		}
+	}
+	return false
+}
+
 // WaitingChanges returns the changes of an account that wait, without those that somebody has made by hand since.
 func (s *State) WaitingChanges(user event.Principal) event.WaitingChanges {
 	note, _ := s.claimNotes.Value(user)
@@ -107,11 +142,23 @@ func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
 	case *event.GroupsClaimed:
 		note, _ := s.claimNotes.Value(v.User)
 		note.user, note.waiting, note.renewing = v.User, v.Waiting, !v.AtSignIn
-		note.changed = e.Offset
+		note.changed, note.missingAt = e.Offset, 0
 		if v.AtSignIn {
 			note.signedIn = e.Offset
 		}
+		if v.Missing {
+			note.missingAt = e.At
+		}
 		s.claimNotes.Put(save, &note)
+	case *event.GroupsClaimSeen:
+		note, _ := s.claimNotes.Value(v.User)
+		note.user, note.form = v.User, v.Form
+		s.claimNotes.Put(save, &note)
+	case *event.AccountUnbound: // the next provider may send the claim in another way
+		if note, _ := s.claimNotes.Value(v.User); note.form.Name != "" {
+			note.form = event.ClaimForm{}
+			s.claimNotes.Put(save, &note)
+		}
 	case *event.GroupCreated:
 		s.noteChangedMembers(&v.Info, v.Members, e.Offset, save)
 	case *event.GroupChanged:

@@ -8,6 +8,12 @@ import (
 	"parley/log/wire"
 )
 
+func (m *Acceptance) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Uint(c, 2, &m.Version)
+	wire.Int(c, 3, &m.At)
+}
+
 func (m *Approval) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Number)
 	wire.Str(c, 2, &m.Applicant)
@@ -102,6 +108,13 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Subs(c, 15, &m.MorePositions, (*received.Position).Code)
 }
 
+func (m *MonitoringNotice) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Text)
+	wire.Uint(c, 2, &m.Version)
+	wire.Str(c, 3, &m.By)
+	wire.Int(c, 4, &m.At)
+}
+
 func (m *Node) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	wire.Uint(c, 2, &m.Incarnation)
@@ -188,6 +201,8 @@ func (m *claimNote) code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.signedIn)
 	wire.Uint(c, 4, &m.changed)
 	c.Bool(5, &m.renewing)
+	c.Sub(6, m.form.Code)
+	wire.Int(c, 7, &m.missingAt)
 }
 
 func (m *commandKeyTable) code(c *wire.Coder) {

@@ -51,6 +51,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldReceived(&e, heldBefore, save)
 	s.foldEnding(&e, ended, save)
 	s.foldClaimNotes(&e, save)
+	s.foldMonitoringNotice(&e, save)
 	s.foldPins(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
@@ -170,7 +171,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.foldCrossing(e, save)
 	case *event.TimeSkipped, *event.ClockCorrected: // see foldClock
 		return nil
-	case *event.GroupsClaimed, *event.GroupsAccepted: // see foldClaimNotes
+	case *event.GroupsClaimed, *event.GroupsAccepted, *event.GroupsClaimSeen: // see foldClaimNotes
+		return nil
+	case *event.MonitoringNoticeSet, *event.MonitoringNoticeAccepted: // see foldMonitoringNotice
 		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)

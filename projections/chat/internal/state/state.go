@@ -66,6 +66,9 @@ type State struct {
 	crossings         table.Keyed[event.RoomID, crossers]
 	Oversight         oversight.Tables // content policies and supervisions
 
+	monitoringNotice table.Keyed[string, MonitoringNotice] // one row, or none
+	acceptances      table.Keyed[event.Principal, Acceptance]
+
 	accessHistories historyTable
 	milestones      table.Keyed[event.RoomID, milestones]
 
@@ -184,6 +187,9 @@ func NewState() *State {
 		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
 
+		monitoringNotice: table.NewKeyed(rowMonitoringNotice, 0, (*MonitoringNotice).key, (*MonitoringNotice).code),
+		acceptances:      table.NewKeyed(rowAcceptance, skipScheme, (*Acceptance).key, (*Acceptance).code),
+
 		accessHistories: historyTable{table.NewDict[storedHistory]()},
 		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
 
@@ -243,6 +249,8 @@ func (s *State) CopyTo(c *State) {
 	c.Profiles = s.Profiles.Copy()
 	c.BindingsBySubject = table.Copy(s.BindingsBySubject)
 	c.deviceRule = table.Copy(s.deviceRule)
+	c.monitoringNotice = table.Copy(s.monitoringNotice)
+	c.acceptances = table.Copy(s.acceptances)
 	c.Enrolments = table.Copy(s.Enrolments)
 	c.factorRule = table.Copy(s.factorRule)
 	c.ApprovalRuleTable = table.Copy(s.ApprovalRuleTable)

@@ -97,6 +97,9 @@ const (
 	rowClaimNote  byte = 81
 	rowPersonMark byte = 82
 
+	rowMonitoringNotice byte = 83
+	rowAcceptance       byte = 84
+
 	rowAccessHistory byte = 86
 	rowMilestones    byte = 87
 
@@ -143,6 +146,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowPoolWide], all[rowAccountNotes] = s.ApprovalNotes.Rows()
 	all[rowNodeSettings] = s.nodeSettings
 	all[rowClaimNote] = s.claimNotes
+	all[rowMonitoringNotice], all[rowAcceptance] = s.monitoringNotice, s.acceptances
 	all[rowPersonMark] = s.personMarks
 	all[rowSource] = s.SourceTable
 	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
