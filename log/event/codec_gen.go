@@ -117,6 +117,9 @@ const (
 	KindTopicFeedSeen            Kind = 147
 	KindPreferencesSet           Kind = 148
 	KindPasswordLinkIssued       Kind = 153
+	KindInvitationOwed           Kind = 154
+	KindInvitationSettled        Kind = 155
+	KindMailboxNoted             Kind = 156
 	KindReasonGiven              Kind = 158
 	KindMessagesShown            Kind = 159
 	KindWallSet                  Kind = 160
@@ -276,6 +279,9 @@ var declaredKinds = []row{
 	rowOf[TopicFeedSeen](),
 	rowOf[PreferencesSet](),
 	rowOf[PasswordLinkIssued](),
+	rowOf[InvitationOwed](),
+	rowOf[InvitationSettled](),
+	rowOf[MailboxNoted](),
 	rowOf[ReasonGiven](),
 	rowOf[MessagesShown](),
 	rowOf[WallSet](),
@@ -651,6 +657,15 @@ func (*PreferencesSet) Kind() Kind { return KindPreferencesSet }
 
 // Kind implements Event.
 func (*PasswordLinkIssued) Kind() Kind { return KindPasswordLinkIssued }
+
+// Kind implements Event.
+func (*InvitationOwed) Kind() Kind { return KindInvitationOwed }
+
+// Kind implements Event.
+func (*InvitationSettled) Kind() Kind { return KindInvitationSettled }
+
+// Kind implements Event.
+func (*MailboxNoted) Kind() Kind { return KindMailboxNoted }
 
 // Kind implements Event.
 func (*ReasonGiven) Kind() Kind { return KindReasonGiven }
@@ -1543,6 +1558,17 @@ func (m *Invitation) Code(c *wire.Coder) {
 	wire.Uint(c, 2, &m.ID)
 }
 
+func (m *InvitationOwed) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	c.Bool(2, &m.Provider)
+	wire.Str(c, 3, &m.Language)
+}
+
+func (m *InvitationSettled) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Outcome)
+}
+
 func (m *InvitationsRead) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.UpTo)
 }
@@ -1576,6 +1602,11 @@ func (m *Link) Code(c *wire.Coder) {
 	wire.Str(c, 5, &m.Type)
 	wire.Uint(c, 6, &m.Width)
 	wire.Uint(c, 7, &m.Height)
+}
+
+func (m *MailboxNoted) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Refusal)
 }
 
 func (m *Marked) code(c *wire.Coder) {

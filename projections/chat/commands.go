@@ -144,6 +144,10 @@ var commands = []row{
 	command(115, admins(roles.UserChange), accounts.Decider.AcceptGroups),
 	command(153, admins(roles.UserChange), accounts.Decider.IssuePasswordLink),
 	command(154, admins(roles.PoolItself), accounts.Decider.ResetPassword),
+	command(155, admins(roles.UserChange), accounts.Decider.OweInvitation),
+	command(156, admins(roles.PoolItself), accounts.Decider.IssueInvitationLink),
+	command(157, admins(roles.PoolItself), accounts.Decider.SettleInvitation),
+	command(158, admins(roles.PoolItself), accounts.Decider.NoteMailbox),
 
 	command(132, users(roles.ActAsUser), accounts.Decider.SetProfile),
 	command(133, users(roles.ActAsUser), accounts.Decider.SetPicture),

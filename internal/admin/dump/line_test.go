@@ -223,6 +223,9 @@ func everyKind() []event.Event {
 			Form: event.ClaimForm{Name: "groups", InIDToken: true, Unmatched: []string{"/research"}}},
 		&event.MonitoringNoticeSet{Text: "Chats are recorded.\nOfficers may read them."},
 		&event.MonitoringNoticeAccepted{Version: 46},
+		&event.InvitationOwed{User: "sip:bob@contoso.test", Provider: true, Language: "de"},
+		&event.InvitationSettled{User: "sip:bob@contoso.test", Outcome: event.InvitationRefused},
+		&event.MailboxNoted{User: "sip:bob@contoso.test", Refusal: "550 5.1.1 no such user"},
 	}
 }
 

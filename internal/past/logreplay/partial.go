@@ -50,6 +50,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindPasswordLinkIssued, event.KindFactorAdded, event.KindFactorRemoved, event.KindFactorUsed,
 	event.KindFactorRefused, event.KindFactorsReset, event.KindFactorRuleSet, event.KindEnrolmentLinkIssued,
 	event.KindSignInConfirmed, event.KindDevicePasswordIssued, event.KindDeviceRuleSet,
+	event.KindInvitationOwed, event.KindInvitationSettled, event.KindMailboxNoted,
 
 	event.KindFeedSet, event.KindFeedRemoved, event.KindFeedPaused, event.KindFeedResumed, event.KindFeedClaimed,
 	event.KindFeedCut, event.KindFeedReceipt, event.KindFeedReleased, event.KindFeedHoldChanged, event.KindFeedRetired,

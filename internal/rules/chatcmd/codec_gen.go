@@ -143,6 +143,12 @@ func (m *IssueEnrolmentLink) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *IssueInvitationLink) Code(c *wire.Coder) {
+	c.Sub(1, m.Link.Code)
+	wire.Uint(c, 2, &m.Owed)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *IssueOwnToken) Code(c *wire.Coder) {
 	c.Bytes(1, &m.SHA256)
 	wire.Int(c, 2, &m.Lifetime)
@@ -192,11 +198,26 @@ func (m *MoveReadMarkers) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *NoteMailbox) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Refusal)
+	wire.Str(c, 3, &m.To)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *OrderErasure) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	wire.Str(c, 2, &m.Person)
 	wire.Subs(c, 3, &m.Addresses, (*event.Tenure).Code)
 	wire.Uint(c, 4, &m.UpTo)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *OweInvitation) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	c.Bool(2, &m.Provider)
+	wire.Str(c, 3, &m.Language)
+	wire.Str(c, 4, &m.To)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -415,6 +436,13 @@ func (m *SetSupervision) Code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.Revision)
 	c.Bool(4, &m.Create)
 	c.Sub(5, m.Seed.Code)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SettleInvitation) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Uint(c, 2, &m.Owed)
+	wire.Str(c, 3, &m.Outcome)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -14,7 +14,7 @@ import (
 var identifiers = strings.Fields(`AddInID Attempt Availability CategoryID Cause CredentialType Door Endpoint FactorID
 	FactorType FeedHoldStep FileID GroupID HoldMark Invitations LinkKind Match MatchOutcome NodeID Notify PartReason
 	PauseCause PolicyAction Principal Privacy ReportReason RoomID RoomType Scope SignInID SignOutReason Standing
-	ThreadChange TokenID UnitID UserID Verdict WallID FileOutcome UnreadableAction`)
+	ThreadChange TokenID UnitID UserID Verdict WallID FileOutcome InvitationOutcome UnreadableAction`)
 
 // notTyped has patterns of the other fields that have no text of people, by the reason.
 var notTyped = map[string]string{
@@ -24,14 +24,14 @@ var notTyped = map[string]string{
 	"pictures": "*.JPEG",
 	"a waiting command, whose texts get their own events": "ApprovalAsked.Plan",
 	"fixed words": `PoolFormed.Format FormatRaised.Format FormatRaised.Oldest FeedCut.Format AdminRead.What
-		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme
+		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme InvitationOwed.Language
 		PreferencesSet.Collapsed TopicFeedSeen.TopicFeed HoldExported.Format
 		PreferencesSet.Theme PreferencesSet.*Language PreferencesSet.QuietHours.* ApprovalAsked.Right
 		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written`,
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner
 		Setting*.Category SettingPublished.Setting.ExpireType MessageImported.Source FeedReceipt.* SignedIn.Client
 		AccountBound.Issuer AccountBound.Subject SignInConfirmed.Session DirectorySynced.Mark.* DeletionPaused.Detail
-		FeedHoldChanged.Exceptions.Foreign FeedHoldChanged.Failure`,
+		FeedHoldChanged.Exceptions.Foreign FeedHoldChanged.Failure MailboxNoted.Refusal`,
 	"network addresses": `AdminRead.Address SignedIn.Address SignInsRefused.Attempts.Address TraceStarted.Address
 		FactorRefused.Address`,
 	"references to what another event has named": `Feed*.Feed Directory*.Directory Room*.Info.AddIn

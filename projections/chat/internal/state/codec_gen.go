@@ -90,6 +90,15 @@ func (m *Grant) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.after)
 }
 
+func (m *MailRecord) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.To)
+	wire.Str(c, 3, &m.Invitation)
+	wire.Int(c, 4, &m.SettledAt)
+	wire.Str(c, 5, &m.Refusal)
+	wire.Int(c, 6, &m.RefusedAt)
+}
+
 func (m *Mark) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	wire.Str(c, 2, &m.Room)
@@ -121,6 +130,16 @@ func (m *Node) code(c *wire.Coder) {
 	c.Bool(3, &m.Alive)
 	wire.Str(c, 4, &m.Version)
 	wire.Uint(c, 5, &m.Since)
+}
+
+func (m *OwedInvitation) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Uint(c, 2, &m.Offset)
+	wire.Int(c, 3, &m.At)
+	wire.Str(c, 4, &m.By)
+	wire.Str(c, 5, &m.To)
+	c.Bool(6, &m.Provider)
+	wire.Str(c, 7, &m.Language)
 }
 
 func (m *Period) code(c *wire.Coder) {

@@ -53,6 +53,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldClaimNotes(&e, save)
 	s.foldMonitoringNotice(&e, save)
 	s.foldPins(&e, save)
+	s.foldUserMail(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
 	s.foldPersonMarks(&e, save)
@@ -174,6 +175,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.GroupsClaimed, *event.GroupsAccepted, *event.GroupsClaimSeen: // see foldClaimNotes
 		return nil
 	case *event.MonitoringNoticeSet, *event.MonitoringNoticeAccepted: // see foldMonitoringNotice
+		return nil
+	case *event.InvitationOwed, *event.InvitationSettled, *event.MailboxNoted: // see foldUserMail
 		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)

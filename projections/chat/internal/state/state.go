@@ -69,6 +69,9 @@ type State struct {
 	monitoringNotice table.Keyed[string, MonitoringNotice] // one row, or none
 	acceptances      table.Keyed[event.Principal, Acceptance]
 
+	owedInvitations table.Keyed[event.Principal, OwedInvitation]
+	mailRecords     table.Keyed[event.Principal, MailRecord]
+
 	accessHistories historyTable
 	milestones      table.Keyed[event.RoomID, milestones]
 
@@ -163,6 +166,9 @@ func NewState() *State {
 
 		claimNotes:  table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
 		personMarks: table.NewUnordered(rowPersonMark, (*personMark).key, (*personMark).code),
+
+		owedInvitations: table.NewKeyed(rowOwedInvitation, skipScheme, (*OwedInvitation).key, (*OwedInvitation).code),
+		mailRecords:     table.NewKeyed(rowMailRecord, skipScheme, (*MailRecord).key, (*MailRecord).code),
 
 		Personal: personal.New(rowPreferences, rowContacts),
 		Profiles: personal.NewProfiles(rowProfile, rowProfileClearing),
@@ -267,6 +273,8 @@ func (s *State) CopyTo(c *State) {
 	c.Book = s.Book.Copy()
 	c.Reg = s.Reg.Copy()
 	c.Box = s.Box.Copy()
+	c.owedInvitations = table.Copy(s.owedInvitations)
+	c.mailRecords = table.Copy(s.mailRecords)
 	c.HoldTable = s.HoldTable.Copy()
 	c.promises = table.Copy(s.promises)
 	c.accessHistories.rows = table.Copy(s.accessHistories.rows)

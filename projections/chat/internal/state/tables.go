@@ -94,6 +94,9 @@ const (
 
 	rowDeviceRule byte = 78
 
+	rowOwedInvitation byte = 79
+	rowMailRecord     byte = 80
+
 	rowClaimNote  byte = 81
 	rowPersonMark byte = 82
 
@@ -136,6 +139,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowPins] = s.pinboards
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
 	all[rowPromises] = s.promises
+	all[rowOwedInvitation], all[rowMailRecord] = s.owedInvitations, s.mailRecords
 	all[rowPreferences], all[rowContacts] = s.Personal.Rows()
 	all[rowProfile], all[rowProfileClearing] = s.Profiles.Rows()
 	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule

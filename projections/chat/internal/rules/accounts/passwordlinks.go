@@ -25,22 +25,30 @@ func (m *IssuePasswordLink) Code(c *wire.Coder) {
 }
 
 func (d Decider) IssuePasswordLink(c *IssuePasswordLink) (rules.Decision, error) {
-	if err := d.State.CheckWithoutProvider(c.User, event.DoorLink); err != nil {
+	if err := d.checkPasswordLink(c); err != nil {
 		return rules.Decision{}, err
+	}
+	issued := d.Draft("", new(event.PasswordLinkIssued(*c)))
+	return rules.Decision{Events: append(d.endOwedInvitation(c.User), issued)}, nil
+}
+
+func (d Decider) checkPasswordLink(c *IssuePasswordLink) error {
+	if err := d.State.CheckWithoutProvider(c.User, event.DoorLink); err != nil {
+		return err
 	}
 	u := d.State.Dir.User(c.User)
 	switch _, valid := signInNumber(c.SignIn); {
 	case u == nil:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot make a link: there is no user %q", c.User).About(c.User)
+		return refusal.Refuse(refusal.CodeNotFound, "cannot make a link: there is no user %q", c.User).About(c.User)
 	case u.Info.Bot:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+		return refusal.Refuse(refusal.CodeConflict,
 			"cannot make a link: %s belongs to a bot", c.User.Address()).About(c.User)
 	case !d.State.IsEnabled(u):
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot make a link: %s may not use persistent chat; enable the account, or grant a policy that allows it", c.User).Breaks("R15", c.User)
+		return refusal.Refuse(refusal.CodeConflict, "cannot make a link: %s may not use persistent chat; enable the account, or grant a policy that allows it", c.User).Breaks("R15", c.User)
 	case !valid || len(c.SHA256) != sha256.Size || c.Expires == 0 || d.State.FindSignIn(c.User, c.SignIn) != nil:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "internal error: the link lacks a new id, its hash or its end")
+		return refusal.Refuse(refusal.CodeInvalid, "internal error: the link lacks a new id, its hash or its end")
 	}
-	return d.One("", new(event.PasswordLinkIssued(*c)), rules.Result{})
+	return nil
 }
 
 // resetPause is how long a user waits for another password link by mail.
