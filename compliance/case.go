@@ -11,6 +11,7 @@ import (
 	"parley/internal/export/culling"
 	"parley/internal/export/omission"
 	"parley/internal/past/logreplay"
+	"parley/internal/text/addresslist"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -107,7 +108,7 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 		c.Rooms = append(c.Rooms, found...)
 	}
 	for _, name := range q.People {
-		found, err := names.People(name)
+		found, err := names.People(addresslist.Bare(name))
 		if err != nil {
 			return nil, err
 		}

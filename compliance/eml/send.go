@@ -32,7 +32,15 @@ func Send(ctx context.Context, server compliance.MailServer, from, to string, da
 	case postponesMailbox(err):
 		err = mailerr.OfMailbox(err)
 	}
-	return classOf(err, to).Wrap(fmt.Errorf("mail server %s: %w", server.Address, err))
+	return classOf(err, to).Wrap(fmt.Errorf("mail server %s: %w", server.Address, markPostponed(err)))
+}
+
+// markPostponed marks an error that is a temporary answer of the server.
+func markPostponed(err error) error {
+	if answer, ok := errors.AsType[*textproto.Error](err); ok && answer.Code/100 == 4 {
+		return mailerr.Postponed(err)
+	}
+	return err
 }
 
 // Probe connects and signs in to a mail server as Send does, and sends no mail.
@@ -56,7 +64,7 @@ func connectAlone(ctx context.Context, server compliance.MailServer) (*connectio
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil, fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
 	}
-	return nil, fmt.Errorf("mail server %s: %w", server.Address, err)
+	return nil, fmt.Errorf("mail server %s: %w", server.Address, markPostponed(err))
 }
 
 // atRecipient is an error of the command RCPT.

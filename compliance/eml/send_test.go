@@ -47,6 +47,9 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		if mailerr.IsNoConnection(err) || mailerr.IsOfMailbox(err) != (c.answer == "450 4.2.0 greylisted") {
 			t.Errorf("%s, %s: the error has the wrong marks", c.command, c.answer)
 		}
+		if mailerr.IsPostponed(err) != (c.answer[0] == '4') {
+			t.Errorf("%s, %s: postponed is %v", c.command, c.answer, mailerr.IsPostponed(err))
+		}
 	}
 }
 

@@ -3,48 +3,145 @@ package admin_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/base/mailerr"
+	"parley/internal/base/wait"
 	"parley/internal/front/usermail"
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+	"parley/webfront/internal/notify"
+	"parley/webfront/internal/tickets"
 	"parley/webfront/provider"
 )
 
 // inviter is a pool with a mail server.
 type inviter struct {
 	*fixture
-	mails   sync.Map // the last one, by recipient
-	failure error    // of all mails
+	sso    *provider.Provider
+	leader *mailNode
+	mails  sync.Map     // the last one, by recipient
+	count  atomic.Int64 // of the mails that the server has taken
+	// answer, if set, returns the server's answer to a mail.
+	answer func(to string) error
+}
+
+// mailNode has what a node needs to send invitations.
+type mailNode struct {
+	*notify.Inviter
+	follows bool
 }
 
 func newInviter(t *testing.T, sso *provider.Provider) *inviter {
-	f := new(inviter)
-	f.fixture = newFixture(t, func(o *admin.Options) {
-		o.SingleSignOn, o.PageURL = sso, func() string { return "https://chat.test" }
-		o.Mail = &usermail.Sender{From: "chat@contoso.test"}
-		o.Mail.Deliver = func(_ context.Context, _, to string, message []byte) error {
-			f.mails.Store(to, string(message))
-			return f.failure
-		}
+	return inviterOf(t, admintest.New(t, ""), sso)
+}
+
+func inviterOf(t *testing.T, pool *admintest.Pool, sso *provider.Provider) *inviter {
+	f := &inviter{sso: sso}
+	f.fixture = fixtureOf(t, pool, func(o *admin.Options) {
+		f.leader = f.newNode(pool)
+		o.SingleSignOn, o.Mail, o.PageURL = sso, f.leader.Sender, f.leader.Sender.PageURL
 	})
 	return f
 }
 
+func (f *inviter) newNode(pool *admintest.Pool) *mailNode {
+	give := func(ctx context.Context, command chat.Command) (chat.Outcome, error) {
+		return pool.Submit(ctx, chat.Request{Origin: chat.Origin{By: "node:n1"}.AsPool(), Command: command})
+	}
+	sender := &usermail.Sender{From: "chat@contoso.test", PageURL: func() string { return "https://chat.test" },
+		Accounts: &usermail.Accounts{State: pool.State, Give: give}}
+	sender.Deliver = func(_ context.Context, _, to string, message []byte) error {
+		if f.answer != nil {
+			if err := f.answer(to); err != nil {
+				return err
+			}
+		}
+		f.mails.Store(to, string(message))
+		f.count.Add(1)
+		return nil
+	}
+	node := &mailNode{Inviter: &notify.Inviter{State: pool.State, Now: pool.Now, Sender: sender, Give: give}}
+	node.Leads = func() bool { return !node.follows }
+	if f.sso != nil {
+		node.Provider = f.sso.Name()
+	}
+	return node
+}
+
+// work runs the node's two jobs once.
+func (n *mailNode) work(t *testing.T) {
+	if err := n.Round(t.Context()); err != nil {
+		t.Error(err)
+	}
+	_ = n.Sender.Job().Run(t.Context()) // it only says whether a mail was sent
+}
+
 func (f *inviter) invite(query, list string, domains ...string) adminapi.Invitations {
 	f.t.Helper()
-	body, err := json.Marshal(adminapi.Invite{List: list, Domains: domains})
+	return f.request(query, adminapi.Invite{List: list, Domains: domains})
+}
+
+// request runs the leader's jobs until it has the answer.
+func (f *inviter) request(query string, in adminapi.Invite) adminapi.Invitations {
+	f.t.Helper()
+	body, err := json.Marshal(in)
 	if err != nil {
 		f.t.Fatal(err)
 	}
+	answered, stop := context.WithCancel(f.t.Context())
+	var jobs sync.WaitGroup
+	defer jobs.Wait()
+	defer stop()
+	jobs.Go(func() {
+		for wait.Sleep(answered, 10*time.Millisecond) == nil {
+			f.leader.work(f.t)
+		}
+	})
 	return want[adminapi.Invitations](f.fixture, 200, "POST", "/invitations"+query, string(body))
+}
+
+// owe makes accounts with invitations that no node has tried yet.
+func (f *inviter) owe(names ...string) {
+	f.t.Helper()
+	for _, name := range names {
+		address := name + "@contoso.test"
+		want[any](f.fixture, 201, "POST", "/users", fmt.Sprintf(`{"user":%q,"email":%[1]q}`, address))
+		f.pool.Must(f.t, chat.Origin{By: "admin:ida", Trusted: true},
+			&chatcmd.OweInvitation{User: event.UserPrincipal(address), To: address})
+	}
+}
+
+// listed returns the status of each listed invitation, with its detail.
+func (f *inviter) listed(query string) string {
+	f.t.Helper()
+	var rows []string
+	for _, v := range want[[]adminapi.Invitation](f.fixture, 200, "GET", "/invitations"+query, "") {
+		name, _, _ := strings.Cut(v.User.Address(), "@")
+		rows = append(rows, strings.TrimSpace(name+" "+v.Status+" "+v.Detail))
+	}
+	return strings.Join(rows, "|")
+}
+
+// hasWorkingLink reports whether the link in the last mail to a user sets their password.
+func (f *inviter) hasWorkingLink(name string) bool {
+	mail, _ := f.mails.Load(name + "@contoso.test")
+	text := strings.NewReplacer("=\r\n", "", "=3D", "=").Replace(fmt.Sprint(mail))
+	_, text, _ = strings.Cut(text, "#password=")
+	text, _, _ = strings.Cut(text, "\r\n")
+	ticket, _ := tickets.Parse(text)
+	link, exists := f.pool.State().SignIn(ticket.User, ticket.ID())
+	return exists && link.Offset == ticket.At && !ticket.IsOutdatedLink(f.pool.State(), &link)
 }
 
 func (f *inviter) accounts() int {
@@ -149,21 +246,6 @@ func TestInviteLeadsToTheProvider(t *testing.T) {
 		}
 		for link := range f.pool.State().SignIns(person.User) {
 			t.Errorf("%s has the link %s", person.Address, link.SignIn)
-		}
-	}
-}
-
-func TestInviteStopsOnlyWhenAllMailFails(t *testing.T) {
-	for class, goesOn := range map[mailerr.Class]bool{mailerr.Permanent: true, mailerr.Server: false} {
-		f := newInviter(t, nil)
-		f.failure = class.Wrap(errors.New("no, thanks"))
-		for _, person := range f.invite("", "a@x.test b@x.test c@x.test d@x.test e@x.test", "x.test").People {
-			if person.IsInvited() || !strings.Contains(person.Detail, "no, thanks") {
-				t.Errorf("class %d: %+v", class, person)
-			}
-		}
-		if (f.accounts() == 5) != goesOn {
-			t.Errorf("class %d: %d accounts", class, f.accounts())
 		}
 	}
 }

@@ -3252,6 +3252,22 @@ components:
           description: in words; of an administrator, the purpose
           type: string
       type: object
+    Invitation:
+      properties:
+        detail:
+          description: 'for people: why it has failed'
+          type: string
+        mail_to:
+          type: string
+        since:
+          description: when it got this status
+          type: string
+        status:
+          description: queued, sent or failed
+          type: string
+        user:
+          type: string
+      type: object
     Invitations:
       properties:
         bad_lines:
@@ -3291,6 +3307,9 @@ components:
         no_mail:
           description: return the links instead of sending them
           type: boolean
+        without_password:
+          description: 'instead of a list: the people who cannot sign in yet'
+          type: boolean
       type: object
     Invitee:
       properties:
@@ -3301,6 +3320,7 @@ components:
           description: 'for people: why there is no invitation'
           type: string
         line:
+          description: '0: there is no list'
           type: integer
         link:
           description: to pass on, if no mail is sent
@@ -3311,10 +3331,10 @@ components:
         name:
           type: string
         status:
-          description: new, again, exists, repeated, disabled, renamed, ambiguous, bad or failed
+          description: new, again, queued, skipped, exists, repeated, disabled, renamed, ambiguous, bad or failed
           type: string
         text:
-          description: the start of a bad line
+          description: the start of a line that has no address
           type: string
         user:
           description: the new or existing account
@@ -6221,6 +6241,12 @@ components:
         id:
           description: stays when the address changes; that of the directory, if the account is from one
           type: string
+        invitation_queued:
+          description: an invitation waits for the mail server
+          type: boolean
+        mail_refused:
+          description: why the mail server has refused the last mail for good
+          type: string
         may_chat:
           description: may use persistent chat, according to the account and the policy that applies
           type: boolean
@@ -6301,7 +6327,7 @@ components:
           description: 'organisational unit; empty: the top'
           type: string
         user:
-          description: 'POST only: SIP address, or a name in the pool''s domain'
+          description: 'POST only: address, or a name in the pool''s domain'
           type: string
       type: object
     UserErased:
@@ -11370,6 +11396,46 @@ paths:
         - administrator
         - compliance-officer
   /invitations:
+    get:
+      operationId: getInvitations
+      parameters:
+        - description: only invitations with this status
+          in: query
+          name: status
+          schema:
+            enum:
+              - queued
+              - sent
+              - failed
+            type: string
+        - description: 'maximum number of results, 0 to 2147483647; default: all'
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
+          schema:
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Invitation'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The last mailed invitation of each account that cannot sign in yet, by account
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+        - compliance-officer
     post:
       operationId: postInvitations
       parameters:

@@ -39,6 +39,7 @@ func (a *API) signInRoutes() []core.Route {
 			Params:  []core.Param{{Name: "mail", Kind: "boolean", Doc: "also send the link by mail"}, core.WhatIf},
 			Summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
 		invite.Route(a.core),
+		invite.ListRoute(a.core),
 		{Method: "GET", Path: "/duplicate-accounts", Right: roles.UserRead, Out: []adminapi.DuplicateAccount{},
 			Summary: "Accounts that may belong to one person, by their present, former and mail addresses",
 			Handle:  core.Show(a.core.DuplicateAccounts)},

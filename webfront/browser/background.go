@@ -46,7 +46,7 @@ func (f *Front) Jobs() []jobs.Job {
 		table = append(table, b.mailer.Job())
 	}
 	if f.cfg.Mail != nil {
-		table = append(table, f.cfg.Mail.Job())
+		table = append(table, f.cfg.Mail.Job(), b.newInviter(&f.cfg).Job())
 	}
 	if f.cfg.Mail != nil && f.cfg.Reviews != nil {
 		table = append(table, newReportMailer(&f.cfg).Job())

@@ -32,6 +32,18 @@ func newMailer(c *Config) *notify.Mailer {
 	return &notify.Mailer{After: mail.MissedAfter, State: c.Pool.State, Leads: mail.Leads, Sender: mail.Sender}
 }
 
+func (b *background) newInviter(c *Config) *notify.Inviter {
+	inviter := &notify.Inviter{State: c.Pool.State, Leads: c.Mail.Leads, Sender: c.Mail.Sender,
+		Now: func() event.Time { return b.newest.Load().auth.Now() },
+		Give: func(ctx context.Context, command chat.Command) (chat.Outcome, error) {
+			return b.commands.Give(ctx, chat.Origin{By: event.NodePrincipal(c.Node), Node: c.Node}.AsPool(), command)
+		}}
+	if c.Provider != nil {
+		inviter.Provider = c.Provider.Name()
+	}
+	return inviter
+}
+
 func newReportMailer(c *Config) *notify.ReportMailer {
 	mailer := &notify.ReportMailer{State: c.Pool.State, Reviews: c.Reviews, Sender: c.Mail.Sender}
 	if c.Console != "" {

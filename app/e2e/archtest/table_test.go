@@ -143,7 +143,7 @@ const awsSDK = "github.com/aws/aws-sdk-go-v2"
 // import only each other and pureLibraries.
 const pure set = `log/event log/wire internal/rules/... internal/export/wordcheck internal/front/access/apart
 	internal/text/... -internal/text/jsonerror -internal/text/mailaddr -internal/text/sampletext
-	-internal/text/termlist -internal/text/userinput -internal/text/addresslist
+	-internal/text/termlist -internal/text/userinput -internal/text/addresslist -internal/text/sheet
 	-internal/text/filetext/pdf -internal/text/filetext/...
 	projections/chat/... -projections/chat/passwords projections/internal/... projections/notices
 	raftnode/suffrage app/internal/node/rates

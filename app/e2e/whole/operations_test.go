@@ -103,6 +103,7 @@ func init() {
 		{"four-eyes", 1, administered, quick, withMessage(removeWithApproval)},
 		{"import-messages", 4, administered, quick, importMessages},
 		{"import-people", 1, administered, quick, importPeople},
+		{"invite", 1, administered, quick, inviteAndImport},
 		{"directory", 1, administered, quick, syncDirectory},
 		{"sign-in-rules", 1, administered, quick, trySignInRules},
 		{"objects", 1, administered, quick, createChangeAndRemove},

@@ -33,6 +33,7 @@ var oracles = []oracle{
 	{"recovery", duringOperations, nil},
 	{"preview", duringOperations, nil},
 	{filePolicyOracle, duringOperations, nil},
+	{listOracle, duringOperations, nil},
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},
 

@@ -40,6 +40,10 @@ var plantedBugs = append([]plantedBug{
 		Name: "a secret room is found by its id", File: "webfront/browser/rooms.go",
 		Is: "ok && st.Rights(id, c.ticket.User).See", Becomes: "ok && (BUG || st.Rights(id, c.ticket.User).See)",
 	}},
+	{listOracle, otherPeople, "invite#1", planted.Bug{
+		Name: "a disabled row is invited", File: "internal/admin/dirimport/people.go",
+		Is: "!= 0 && !row.Enabled:", Becomes: "!= 0 && !row.Enabled && !BUG:",
+	}},
 	{"read markers", "a message becomes read that no device has shown",
 		"post#11 post#13 post#14 mark-read#26", planted.Bug{
 			Name: "a read marker goes one message too far", File: "webfront/browser/marks.go",

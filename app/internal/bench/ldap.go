@@ -13,9 +13,9 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/app/internal/apiclient"
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/internal/base/ldapconn"
 )
 

@@ -15,8 +15,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
-	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
 )

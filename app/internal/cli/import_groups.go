@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"parley/app/internal/apiclient"
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 )
 

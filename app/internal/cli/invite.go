@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -34,15 +35,21 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 		Long: "Create an account for each person who has none, and send a link to choose a password. With single " +
 			"sign-on, the link leads to the provider. Without a mail server, the links are printed.\n\n" +
 			"An ADDRESS can have a name, as in \"Ann Lee <ann@example.com>\", or be a list from a mail program. " +
+			"A file can be any table that `parley user import` reads; its disabled people are named and left out. " +
 			"Bad lines are named and skipped, and the exit code is then 1. " +
+			"Mails that the mail server does not take at once are queued: see `parley user invitations`. " +
 			"The command asks before it invites people of another domain.\n\n" + shell.RoleNeeded(roles.UserChange),
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if slices.Equal(args, []string{"-"}) && u.file == "" {
 				u.file, args = "-", nil
 			}
-			if (u.file == "") == (len(args) == 0) {
-				return shell.Usagef("user invite: give either mail addresses or --file FILE")
+			hasList := u.file != "" || len(args) > 0
+			if u.file != "" && len(args) > 0 || hasList == u.body.WithoutPassword {
+				return shell.Usagef("user invite: give one of mail addresses, --file FILE and --without-password")
+			}
+			if len(args) == 1 && !strings.Contains(args[0], "@") && filepath.Ext(args[0]) != "" {
+				u.Warn(fmt.Sprintf("to read a file, write --file %s", args[0]))
 			}
 			return shell.Failed("user invite", u.run(cmd.Context(), args))
 		},
@@ -50,6 +57,8 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&u.file, "file", "", "read the list from a text or CSV `FILE`; - is standard input")
 	flags.StringVar(&u.encoding, "encoding", "", encodingHelp)
+	flags.BoolVar(&u.body.WithoutPassword, "without-password", false, "invite everybody who cannot sign in yet and has "+
+		"no invitation, as after an import, but no bots, guests or accounts with roles")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
 	flags.BoolVar(&u.changes.Force, "force", false, "invite people of other domains without a question")
@@ -121,11 +130,14 @@ func (u *userInvite) confirmDomains() error {
 
 // report prints the result, and returns an error if an entry needs the administrator's attention.
 func (u *userInvite) report(result *adminapi.Invitations) error {
-	var good, bad []adminapi.Invitee
+	var good, skipped, bad []adminapi.Invitee
 	for _, person := range result.People {
-		if person.IsInvited() || person.Status == adminapi.InviteeExists || person.Status == adminapi.InviteeRepeated {
+		switch {
+		case person.IsInvited(), person.Status == adminapi.InviteeExists, person.Status == adminapi.InviteeRepeated:
 			good = append(good, person)
-		} else {
+		case person.Status == adminapi.InviteeSkipped:
+			skipped = append(skipped, person)
+		default:
 			bad = append(bad, person)
 		}
 	}
@@ -136,9 +148,12 @@ func (u *userInvite) report(result *adminapi.Invitations) error {
 	} else if len(good) > 0 {
 		u.printInvitees(good, result.WhatIf)
 	}
+	for _, person := range skipped {
+		u.Warn(placeOf(&person) + " is skipped: " + person.Detail)
+	}
 	u.Warn(result.Warnings...)
 	for _, person := range bad {
-		u.Warn(strings.TrimSuffix(fmt.Sprintf("line %d, %s", person.Line, person.Address), ", ") + ": " + person.Detail)
+		u.Warn(placeOf(&person) + ": " + person.Detail)
 	}
 	switch {
 	case len(bad) == 0:
@@ -150,6 +165,14 @@ func (u *userInvite) report(result *adminapi.Invitations) error {
 		len(bad), len(result.People))
 }
 
+// placeOf names an entry by its line and its address, as far as it has them.
+func placeOf(person *adminapi.Invitee) string {
+	if person.Line == 0 {
+		return person.Address
+	}
+	return strings.TrimSuffix(fmt.Sprintf("line %d, %s", person.Line, person.Address), ", ")
+}
+
 func (u *userInvite) printInvitees(people []adminapi.Invitee, whatIf bool) {
 	u.Table("ADDRESS\tNAME\tSTATUS\tINVITATION", func(row func(cells ...any)) {
 		for _, person := range people {
@@ -157,6 +180,8 @@ func (u *userInvite) printInvitees(people []adminapi.Invitee, whatIf bool) {
 			switch {
 			case person.MailTo != "" && whatIf:
 				outcome = "would be sent to " + person.MailTo
+			case person.Status == adminapi.InviteeQueued:
+				outcome = "will be sent to " + person.MailTo
 			case person.MailTo != "":
 				outcome = "sent to " + person.MailTo
 			}

@@ -14,6 +14,7 @@ import (
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
+	"parley/internal/text/addresslist"
 	"parley/log/event"
 )
 
@@ -93,7 +94,7 @@ func inDomain(dir *pooldir.Pool, typed ...*string) error {
 		domain = c.Domain
 	}
 	for _, t := range typed {
-		*t = event.UserPrincipal(strings.TrimSpace(*t)).Address()
+		*t = event.UserPrincipal(addresslist.Bare(*t)).Address()
 		if _, host, ok := strings.Cut(*t, "@"); ok && domain == "" {
 			domain = host
 		}

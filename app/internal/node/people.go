@@ -18,7 +18,8 @@ func (n *Node) mailSender() *usermail.Sender {
 	n.mailOnce.Do(func() {
 		n.mail = &usermail.Sender{From: n.cfg.Mail.From, Organisation: cmp.Or(n.cfg.Organisation, n.cfg.Domain),
 			PageURL: n.pageURL, Deliver: n.archives.SendMail, Probe: n.archives.ProbeMail,
-			Objection: n.mailObjection, Logger: n.logger}
+			Objection: n.mailObjection, Logger: n.logger,
+			Accounts: &usermail.Accounts{State: n.views.State, Give: n.agent.Submit}}
 		n.mailForwarder = &mailforward.Forwarder{Sender: n.mail, Others: n.members.Helpers, Client: n.nodes.Client}
 		for _, server := range n.cfg.MailServers {
 			if server.Name == n.cfg.Mail.Server {

@@ -7,6 +7,8 @@ type Invite struct {
 	List    string   `json:"list" doc:"mail addresses with optional names, as from a mail program or a spreadsheet"`
 	Domains []string `json:"domains,omitempty" doc:"the domains besides the pool's whose people may be invited"`
 	NoMail  bool     `json:"no_mail,omitempty" doc:"return the links instead of sending them"`
+
+	WithoutPassword bool `json:"without_password,omitempty" doc:"instead of a list: the people who cannot sign in yet"`
 }
 
 // Invitations is the answer to POST /invitations.
@@ -19,10 +21,12 @@ type Invitations struct {
 	BadLines string          `json:"bad_lines,omitempty" doc:"the bad lines with their header rows, to be corrected"`
 }
 
-// The values of Invitee.Status. Only people with the first two are invited.
+// The values of Invitee.Status. Only people with the first three are invited.
 const (
 	InviteeNew       = "new"
 	InviteeAgain     = "again"     // has an account, but no way to sign in yet
+	InviteeQueued    = "queued"    // new or again, and the mail server has not taken the mail yet
+	InviteeSkipped   = "skipped"   // is left out on purpose, such as a row that the list marks as disabled
 	InviteeExists    = "exists"    // needs no invitation
 	InviteeRepeated  = "repeated"  // is earlier in the list too
 	InviteeDisabled  = "disabled"  // has an account that may not chat
@@ -34,9 +38,9 @@ const (
 
 // Invitee is a person in a list, or a bad line.
 type Invitee struct {
-	Line    int    `json:"line"`
-	Status  string `json:"status" doc:"new, again, exists, repeated, disabled, renamed, ambiguous, bad or failed"`
-	Text    string `json:"text,omitempty" doc:"the start of a bad line"`
+	Line    int    `json:"line" doc:"0: there is no list"`
+	Status  string `json:"status" doc:"new, again, queued, skipped, exists, repeated, disabled, renamed, ambiguous, bad or failed"`
+	Text    string `json:"text,omitempty" doc:"the start of a line that has no address"`
 	Address string `json:"address,omitempty" doc:"in the list"`
 	Name    string `json:"name,omitempty"`
 	Detail  string `json:"detail,omitempty" doc:"for people: why there is no invitation"`
@@ -47,7 +51,21 @@ type Invitee struct {
 }
 
 // IsInvited reports whether the person gets an invitation.
-func (i *Invitee) IsInvited() bool { return i.Status == InviteeNew || i.Status == InviteeAgain }
+func (i *Invitee) IsInvited() bool {
+	return i.Status == InviteeNew || i.Status == InviteeAgain || i.Status == InviteeQueued
+}
+
+// InvitationSent is a value of Invitation.Status. The others are InviteeQueued and InviteeFailed.
+const InvitationSent = "sent"
+
+// Invitation is an element of the answer to GET /invitations.
+type Invitation struct {
+	User   event.Principal `json:"user"`
+	MailTo string          `json:"mail_to"`
+	Status string          `json:"status" doc:"queued, sent or failed"`
+	Since  string          `json:"since" doc:"when it got this status"`
+	Detail string          `json:"detail,omitempty" doc:"for people: why it has failed"`
+}
 
 // OutsideDomain says what the invited people of another domain could read, besides the directory of users.
 type OutsideDomain struct {

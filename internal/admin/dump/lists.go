@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"parley/internal/text/addresslist"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat/named"
@@ -33,7 +34,7 @@ func (q *Query) SplitLists(ctx context.Context, src Source, head event.Offset, i
 		return !errors.Is(err, named.ErrUnknown)
 	})
 	q.Users = userinput.Regroup(q.Users, func(name string) bool {
-		_, err := names.People(name)
+		_, err := names.People(addresslist.Bare(name))
 		return !errors.Is(err, named.ErrUnknown) || isOtherUser != nil && isOtherUser(name)
 	})
 	return nil

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/addresslist"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -230,7 +231,7 @@ func (m *matcher) find(q Query) error {
 		}
 	}
 	for _, name := range q.Users {
-		found, err := m.names.People(name)
+		found, err := m.names.People(addresslist.Bare(name))
 		if err != nil {
 			return err
 		}

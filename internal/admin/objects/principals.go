@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"parley/internal/front/access/apart"
+	"parley/internal/text/addresslist"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,7 +19,7 @@ import (
 
 // ListChange changes a list like Microsoft's list parameters: Set replaces it, Add and Remove change it.
 //
-// A list of principals accepts SIP addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
+// A list of principals accepts addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
 // "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*" for everyone.
 type ListChange struct {
 	Add    []string  `json:"add,omitempty" doc:"entries to add"`
@@ -112,20 +113,49 @@ func Principal(s *chat.State, name string) (event.Principal, error) {
 		if _, err := Address(s, name); err != nil {
 			return "", err
 		}
+		name = unwrapped(s, name)
 	}
 	return s.ResolvePrincipal(name)
 }
 
-// Address reads the address of an account, which need not exist. A name without "@" is in the pool's domain.
-func Address(s *chat.State, name string) (event.Principal, error) {
-	name = strings.TrimSpace(name)
+// unwrapped returns the address in a text that somebody has pasted, or else the text.
+func unwrapped(s *chat.State, text string) string {
+	person, isWrapped := addresslist.Unwrap(text)
+	if _, known := s.User(event.UserPrincipal(text)); !isWrapped || known || mayBeList(s, text, person) {
+		return text
+	}
+	return person.Address
+}
+
+// mayBeList tells "Traders, Ann <ann@example.com>" from the one person "Lee, Ann <ann@example.com>". If a list passed
+// for a name, its first entries would be lost.
+func mayBeList(s *chat.State, text string, person addresslist.Person) bool {
+	parts := userinput.Split([]string{person.Name})
+	if len(parts) < 2 || strings.HasPrefix(text, `"`) {
+		return false
+	}
+	account, exists := s.User(event.UserPrincipal(person.Address))
+	info := &account.Info
+	own := event.NameWords(info.DisplayName + " " + info.Surname + " " + person.Address)
+	isNotOwn := func(word string) bool { return !slices.Contains(own, word) }
+	return slices.ContainsFunc(parts[:len(parts)-1], func(part string) bool {
+		_, isUser := s.User(event.UserPrincipal(part + "@" + s.Domain()))
+		isForeign := exists && slices.ContainsFunc(event.NameWords(part), isNotOwn)
+		return isUser || isForeign || s.Directory().GroupByName(part) != nil
+	})
+}
+
+// Address reads the address of an account, which need not exist. A name without "@" is in the pool's domain. The
+// address may be pasted from a mail program, as in "Ann Lee <ann@example.com>".
+func Address(s *chat.State, text string) (event.Principal, error) {
+	name := unwrapped(s, strings.TrimSpace(text))
 	if name != "" && !strings.Contains(name, "@") {
 		name += "@" + s.Domain()
 	}
 	p := event.UserPrincipal(name)
 	user, host, ok := strings.Cut(p.Address(), "@")
 	if !ok || user == "" || host == "" || strings.ContainsAny(p.Address(), " \t\r\n<>\"*:") || strings.Contains(host, "@") {
-		return "", chat.Refuse(chat.CodeInvalid, "%q is not a SIP address; use sip:NAME@DOMAIN", name).About(p)
+		return "", chat.Refuse(chat.CodeInvalid, "%q is not an address; write bob or bob@%s", text, s.Domain()).About(p)
 	}
 	if _, known := s.User(p); !known { // earlier versions stored decomposed letters unchanged
 		if typed := event.Principal(norm.NFD.String(string(p))); typed != p {
@@ -188,6 +218,11 @@ func Authors(s *chat.State, names []string) (out []event.Principal, err error) {
 	}
 	for i := 0; i < len(names); i++ {
 		name := names[i]
+		if i+1 < len(names) && !strings.Contains(name, "@") && strings.Contains(names[i+1], "<") {
+			if joined := name + ", " + names[i+1]; unwrapped(s, joined) != joined {
+				name, i = joined, i+1
+			}
+		}
 		if i+1 < len(names) && withComma[plainName(name+", "+names[i+1])] {
 			if i++; account(name) && account(names[i]) {
 				return nil, chat.Refuse(chat.CodeInvalid, "%q can mean one person or two: use whole addresses", name+", "+names[i])

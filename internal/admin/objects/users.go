@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/addresslist"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -48,12 +49,16 @@ type User struct {
 	BotAccount bool `json:"bot_account,omitempty" doc:"an administrator has made or declared it for a program"`
 
 	Privileged bool `json:"privileged,omitempty" doc:"has a role, so only an administrator may change the account"`
+
+	MailRefused string `json:"mail_refused,omitempty" doc:"why the mail server has refused the last mail for good"`
+
+	InvitationQueued bool `json:"invitation_queued,omitempty" doc:"an invitation waits for the mail server"`
 }
 
 // UserChange is the body of POST and PATCH. Missing fields stay as they are. A new account is enabled by default, and
 // cannot sign in with a password until it has one.
 type UserChange struct {
-	User                 *string `json:"user,omitempty" doc:"POST only: SIP address, or a name in the pool's domain"`
+	User                 *string `json:"user,omitempty" doc:"POST only: address, or a name in the pool's domain"`
 	Address              *string `json:"address,omitempty" doc:"PATCH only: the new address of the same person"`
 	DisplayName          *string `json:"display_name,omitempty"`
 	Email                *string `json:"email,omitempty"`
@@ -76,7 +81,7 @@ const MaxPassword = 1024
 // Users is a type of object.
 func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 	return &Resource[chat.User, User, UserChange, *UserChange]{
-		Path: "/users", Key: "user", Noun: "user", Identity: "SIP address, a name in the pool's domain, or id",
+		Path: "/users", Key: "user", Noun: "user", Identity: "address, a name in the pool's domain, or id",
 		Read: roles.UserRead, Create: roles.UserChange, Change: roles.UserChange, Remove: roles.UserChange,
 		Lists: "Accounts, by address", Makes: "Create an account", Alters: "Change an account; a disabled user leaves all rooms",
 		Drops: "Remove an account with its sessions and roles", AsObjects: true,
@@ -101,7 +106,7 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		Show:     showUser,
 		Make: func(s *chat.State, c *UserChange) (chat.Command, error) {
 			if c.User == nil || c.Address != nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs a SIP address, in the field user").
+				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs an address, in the field user").
 					InField("user")
 			}
 			u, err := Address(s, *c.User)
@@ -109,6 +114,9 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 				return nil, InField("user", err)
 			}
 			info, secret, err := env.account(s, c, u, event.UserInfo{Enabled: true})
+			if pasted, _ := addresslist.Unwrap(*c.User); info.DisplayName == "" {
+				info.DisplayName = pasted.Name
+			}
 			if info.DisplayName == "" {
 				info.DisplayName, _, _ = strings.Cut(u.Address(), "@")
 			}
@@ -166,6 +174,7 @@ func showUser(v View, u chat.User) User {
 	s := v.State
 	bound, _ := s.Binding(u.URI)
 	addresses, owners := past(s, u.URI)
+	_, isQueued := s.OwedInvitation(u.URI)
 	return User{User: u.URI, ID: s.People().ID(u.URI), FormerAddresses: addresses, EarlierOwners: owners,
 		OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
 		GroupsWaiting: s.WaitingChanges(u.URI).Any(),
@@ -174,6 +183,8 @@ func showUser(v View, u chat.User) User {
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
 		Title: u.Info.Title, Bot: s.IsBot(u.URI), BotAccount: u.Info.Bot,
+		MailRefused:       s.MailRecord(u.URI).Refusal,
+		InvitationQueued:  isQueued,
 		SecondFactors:     factorTypes(s, u.URI),
 		Privileged:        s.AdminRoles(u.URI) != 0,
 		DistinguishedName: s.DistinguishedName(u.URI), Revision: u.Revision}
@@ -262,6 +273,9 @@ func (e *Env) Secret(s *chat.State, u event.Principal, password string) (event.S
 func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.UserInfo) (event.UserInfo, event.Secret, error) {
 	Set(&i.DisplayName, c.DisplayName)
 	Set(&i.Email, c.Email)
+	if c.Email != nil {
+		i.Email = addresslist.Bare(i.Email)
+	}
 	Set(&i.Enabled, c.EnablePersistentChat)
 	if _, live := s.Source(i.Origin.Directory); !live && c.EnablePersistentChat != nil { // no run will ever enable it
 		i.Origin.Off = false

@@ -53,3 +53,13 @@ func OfMailbox(err error) error { return ofMailbox{err} }
 
 // IsOfMailbox reports whether OfMailbox has marked an error.
 func IsOfMailbox(err error) bool { return errors.As(err, new(ofMailbox)) }
+
+type postponed struct{ error }
+
+func (e postponed) Unwrap() error { return e.error }
+
+// Postponed marks an error with which the server has asked to try again later, as it does at a rate limit.
+func Postponed(err error) error { return postponed{err} }
+
+// IsPostponed reports whether Postponed has marked an error.
+func IsPostponed(err error) bool { return errors.As(err, new(postponed)) }

@@ -19,6 +19,8 @@ const (
 	reportFrom = 2
 	// manyRefusals is the number of recipients in a row from which the server seems to refuse all mail.
 	manyRefusals = 5
+	// rateLimitLasts is how long after an accepted mail a server that postpones mails seems only to limit their rate.
+	rateLimitLasts = 5 * time.Minute
 )
 
 // failure is a failed attempt. The zero value is none.
@@ -47,6 +49,7 @@ func (s *Sender) send(ctx context.Context, to Recipient, subject string, paragra
 	if ctx.Err() == nil { // otherwise the caller has gone, which says nothing about the server
 		s.noteNoConnection(own)
 		s.record(to.Address, err)
+		s.noteOnAccounts(ctx, to.Address, err)
 	}
 	return err
 }
@@ -65,10 +68,16 @@ func (s *Sender) record(to string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.mailWasCutOff = s.noConnection.err != nil
+	if postponesAnyMail(err) {
+		s.postponement = failure{to: to, at: time.Now(), err: err}
+		s.postponements++
+	}
 	switch class := mailerr.ClassOf(err); {
 	case err == nil:
+		s.acceptedAt, s.postponement, s.postponements = time.Now(), failure{}, 0
 		s.accepted.Store(true)
 		s.serverFailure, s.serverFailures, s.refused = failure{}, 0, nil
+	case s.isRateLimit(err):
 	case class == mailerr.Server || class == mailerr.Unconfirmed:
 		s.serverFailure = failure{to: to, at: time.Now(), err: err}
 	case class == mailerr.Permanent:
@@ -82,10 +91,30 @@ func (s *Sender) record(to string, err error) {
 	}
 }
 
+func postponesAnyMail(err error) bool { return mailerr.IsPostponed(err) && !mailerr.IsOfMailbox(err) }
+
+// isRateLimit reports whether an error is no fault: the server works, and wants fewer mails. s.mu must be held.
+func (s *Sender) isRateLimit(err error) bool {
+	return postponesAnyMail(err) && time.Since(s.acceptedAt) < rateLimitLasts
+}
+
+// Delay returns the last answer or failure of the server that keeps this node's mails waiting, or nil.
+func (s *Sender) Delay() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.postponement.at.After(s.serverFailure.at) {
+		return s.postponement.err
+	}
+	return s.serverFailure.err
+}
+
 // lastRefusal implements jobs.Job.Remark.
 func (s *Sender) lastRefusal() (time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.postponement.at.After(s.refusal.at) {
+		return s.postponement.at, fmt.Errorf("mails wait: %w", s.postponement.err)
+	}
 	if s.refusal.err == nil {
 		return time.Time{}, nil
 	}
@@ -106,7 +135,8 @@ func (s *Sender) problem() error {
 		return fmt.Errorf("this node cannot connect, and sends through another node if one can: %w", s.noConnection.err)
 	}
 	for _, mail := range s.queue {
-		if mail.err != nil && mail.failures >= reportFrom && !mailerr.IsOfMailbox(mail.err) {
+		if mail.err != nil && mail.failures >= reportFrom && !mailerr.IsOfMailbox(mail.err) &&
+			!s.isRateLimit(mail.err) {
 			return mail.err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// Visitors can cause urgent mails, so these have a limit of their own.
+	// Each priority has a limit of its own. Visitors can cause urgent mails.
 	maxUrgent = 256
 	maxOthers = 10_000
 
@@ -22,6 +22,8 @@ const (
 	lastMailPause    = 15 * time.Minute
 	firstServerPause = time.Second
 	lastServerPause  = 5 * time.Minute
+	// All mails also wait after the server has postponed one. Most rate limits are for a minute.
+	lastPostponedPause = 30 * time.Second
 
 	maxRunTime = time.Minute // a long queue must not look like a job that hangs
 )
@@ -39,10 +41,22 @@ var (
 type Mail struct {
 	Key     string        // optional; only one mail with this key can wait
 	Urgent  bool          // somebody waits for it, so it goes first, and is tried once even if the server has failed
+	Bulk    bool          // it may be one of thousands, so it goes last
 	KeepFor time.Duration // afterwards it is dropped
 	// Send makes one attempt with a method of the Sender. The mail may have waited for hours, so Send first checks that
 	// the mail is still wanted, and otherwise returns nil.
 	Send func(context.Context) error
+}
+
+// priority is higher for a mail that goes earlier.
+func (m *Mail) priority() int {
+	switch {
+	case m.Urgent:
+		return 2
+	case m.Bulk:
+		return 0
+	}
+	return 1
 }
 
 // queued is a Mail with its attempts.
@@ -68,7 +82,7 @@ func (s *Sender) Enqueue(mail Mail) error {
 		if mail.Key != "" && other.Key == mail.Key {
 			return ErrQueued
 		}
-		if other.Urgent == mail.Urgent {
+		if other.priority() == mail.priority() {
 			samePriority++
 		}
 	}
@@ -77,6 +91,17 @@ func (s *Sender) Enqueue(mail Mail) error {
 	}
 	s.queue = append(s.queue, &queued{Mail: mail, expires: time.Now().Add(mail.KeepFor)})
 	return nil
+}
+
+// Keys returns the keys of the mails in the queue.
+func (s *Sender) Keys() map[string]bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	keys := make(map[string]bool, len(s.queue))
+	for _, mail := range s.queue {
+		keys[mail.Key] = true
+	}
+	return keys
 }
 
 // Job returns the job that sends the queued mails, one after the other.
@@ -113,7 +138,9 @@ func (s *Sender) nextDue(now time.Time) (best *queued) {
 		s.warn("mails to users have waited too long, and are dropped", "mails", dropped)
 	}
 	serverRests := s.serverFailures > 0 &&
-		now.Sub(s.serverFailure.at) < doubled(firstServerPause, s.serverFailures, lastServerPause)
+		now.Sub(s.serverFailure.at) < doubled(firstServerPause, s.serverFailures, lastServerPause) ||
+		s.postponements > 0 &&
+			now.Sub(s.postponement.at) < doubled(firstServerPause, s.postponements, lastPostponedPause)
 	for _, mail := range s.queue {
 		waits := now.Before(mail.next) || serverRests && (!mail.Urgent || mail.failures > 0)
 		if !waits && (best == nil || mail.goesBefore(best)) {
@@ -125,8 +152,11 @@ func (s *Sender) nextDue(now time.Time) (best *queued) {
 
 // goesBefore puts a mail that has failed behind the others, because it may be the cause of the server's failure.
 func (q *queued) goesBefore(other *queued) bool {
-	if q.Urgent != other.Urgent && q.failures == other.failures {
-		return q.Urgent
+	if q.failures == other.failures {
+		return q.priority() > other.priority()
+	}
+	if q.Bulk != other.Bulk { // a long list must not starve a mail that has failed once; that mail pauses by itself
+		return other.Bulk
 	}
 	return q.failures < other.failures
 }
@@ -145,6 +175,9 @@ func (s *Sender) settle(mail *queued, err error) {
 	case err == nil || class == mailerr.Permanent || class == mailerr.Unconfirmed:
 		s.queue = slices.DeleteFunc(s.queue, func(other *queued) bool { return other == mail })
 		return
+	case class == mailerr.Server && s.isRateLimit(err) && mail.Bulk: // it keeps its place, and so the list its order
+		return
+	case s.isRateLimit(err):
 	case class == mailerr.Server && mail.failures == 0:
 		s.serverFailures++
 	case class == mailerr.Server: // one mail that fails again and again proves nothing about the others
@@ -154,7 +187,11 @@ func (s *Sender) settle(mail *queued, err error) {
 		s.warn("a mail to a user could not be sent; the node tries again", "error", err)
 	}
 	mail.failures++
-	mail.next = time.Now().Add(doubled(firstMailPause, mail.failures, lastMailPause))
+	longestPause := lastMailPause
+	if s.isRateLimit(err) { // the end of a long list must not wait while the server is idle
+		longestPause = time.Minute
+	}
+	mail.next = time.Now().Add(doubled(firstMailPause, mail.failures, longestPause))
 	mail.err = fmt.Errorf("%w; the node tries again", err)
 }
 

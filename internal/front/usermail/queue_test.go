@@ -26,6 +26,9 @@ type relay struct {
 	mu              sync.Mutex
 	answers         map[string]error // by the beginning of the address
 	tried, accepted int
+
+	overLimit error       // if set, the answer after 5 mails in a minute
+	times     []time.Time // of the accepted mails
 }
 
 func withRelay(t *testing.T, answers map[string]error, test func(*testing.T, *relay)) {
@@ -64,6 +67,10 @@ func (r *relay) answer(to string) error {
 			return err
 		}
 	}
+	if r.overLimit != nil && len(r.times) >= 5 && time.Since(r.times[len(r.times)-5]) < time.Minute {
+		return r.overLimit
+	}
+	r.times = append(r.times, time.Now())
 	r.accepted++
 	return nil
 }
@@ -197,6 +204,48 @@ func TestFailingServerIsSparedAndNoMailIsLost(t *testing.T) {
 		urgent.Urgent = true
 		r.enqueue(nil, urgent)
 		r.after(firstMailPause, 101, "")
+	})
+}
+
+func TestLongListWaitsOutARateLimitWithoutAWarning(t *testing.T) {
+	const mails, minutes = 500, 500 / 5
+	for _, class := range []mailerr.Class{mailerr.Server, mailerr.Temporary} {
+		withRelay(t, nil, func(t *testing.T, r *relay) {
+			r.overLimit = class.Wrap(mailerr.Postponed(errors.New("too many")))
+			for range mails {
+				mail := r.mailTo("ann")
+				mail.Bulk = true
+				r.enqueue(nil, mail)
+			}
+			r.after(10*time.Second, 5, "")
+			noteSent := make(chan time.Time, 1)
+			note := r.mailTo("bob")
+			r.enqueue(nil, Mail{KeepFor: note.KeepFor, Send: func(ctx context.Context) error {
+				err := note.Send(ctx)
+				if err == nil {
+					noteSent <- time.Now()
+				}
+				return err
+			}})
+			for minute := range minutes * 5 / 4 {
+				time.Sleep(time.Minute)
+				synctest.Wait()
+				if problem := r.runner.Problem(jobs.DefaultCheck); problem != nil || minute == 5 && len(noteSent) == 0 {
+					t.Fatalf("class %d, minute %d: %d notes, and the problem %v", class, minute, len(noteSent), problem)
+				}
+			}
+			if tried := r.after(0, mails+1, ""); tried > 3*mails {
+				t.Errorf("class %d: %d attempts", class, tried)
+			}
+		})
+	}
+}
+
+func TestServerThatOnlyPostponesWarns(t *testing.T) {
+	withRelay(t, map[string]error{"late": mailerr.Postponed(errors.New("421"))}, func(_ *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("ann"), r.mailTo("late"))
+		r.after(time.Minute, 1, "")
+		r.after(2*rateLimitLasts, 1, "421")
 	})
 }
 

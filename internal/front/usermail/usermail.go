@@ -2,9 +2,9 @@
 // missed and reported messages. None of them contains the text of a message, or the name of a room.
 // Each text passes Recipient.say, and has an entry in translations.go.
 //
-// Mails wait in one queue (queue.go), which retries them by the class of the server's answer. An invitation does not
-// wait and is not retried, because the administrator is told whether it was sent. Every attempt passes delivery.go.
-// A node that cannot connect to the server sends through another node (route.go).
+// Mails wait in one queue (queue.go), which retries them by the class of the server's answer. Every attempt passes
+// delivery.go. A node that cannot connect to the server sends through another node (route.go). A mailbox that the
+// server refuses is noted on its account (mailboxes.go).
 package usermail
 
 import (
@@ -39,6 +39,7 @@ type Sender struct {
 	// Objection returns why no mail may be sent at present, in words for administrators. It may be nil.
 	Objection func() error
 	Logger    *slog.Logger // may be nil
+	Accounts  *Accounts    // may be nil
 
 	accepted atomic.Bool // the server has accepted a mail since the last run of the job
 
@@ -48,6 +49,10 @@ type Sender struct {
 	serverFailures int       // different queued mails that have met such a failure
 	refusal        failure   // the last mail that was refused for good, or because of its mailbox
 	refused        []string  // the first recipients that were refused for good since the server has accepted a mail
+
+	acceptedAt    time.Time // when the server last accepted a mail
+	postponement  failure   // the last one since then
+	postponements int       // their number
 
 	noConnection  failure       // until a probe succeeds
 	mailWasCutOff bool          // a mail has met that failure, and not only a probe
@@ -69,10 +74,13 @@ func (s *Sender) SendProviderInvitation(ctx context.Context, to Recipient, provi
 		link)
 }
 
+// invite takes a refusal to relay as final, unlike other mails, because the administrator can act on it.
 func (s *Sender) invite(ctx context.Context, to Recipient, paragraphs ...string) error {
 	err := s.send(ctx, to, to.say("Your invitation to the chat of %s", s.Organisation), paragraphs...)
-	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it
-		s.record(to.Address, mailerr.Permanent.Wrap(err))
+	if mailerr.ClassOf(err) == mailerr.Temporary && !mailerr.IsPostponed(err) {
+		err = mailerr.Permanent.Wrap(err)
+		s.record(to.Address, err)
+		s.noteOnAccounts(ctx, to.Address, err)
 	}
 	return err
 }

@@ -1,5 +1,5 @@
-// Package addresslist reads lists of people with their mail addresses, as mail programs and spreadsheets write them.
-// It does not guess: a line with a part that it cannot place yields nobody.
+// Package addresslist reads addresses with their names, as mail programs write them and people paste them. It does not
+// guess: a line with a part that it cannot place yields nobody. Package dirimport reads tables with a header.
 package addresslist
 
 import (
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"parley/internal/text/userinput"
+	"parley/log/event"
 )
 
 // Person is one entry of a list.
@@ -18,52 +19,71 @@ type Person struct {
 	Name    string // may be empty
 }
 
-// Line is a line that is neither empty nor a header. It has people or an error.
-type Line struct {
-	Number int // from 1
-	Text   string
-	People []Person
-	Err    error
-
-	raw    string
-	header *columns
-}
-
 // separators divide a line, the strongest first.
 const separators = "\t;,"
 
 var (
 	fieldName     = regexp.MustCompile(`(?i)^(to|cc|bcc|from|an|von):\s`)
-	separatorHint = regexp.MustCompile(`^"?sep=.?"?$`) // Excel's first line
 	brokenAddress = regexp.MustCompile(`\.[a-z]{2,}$`)
 
 	errLineBreak = errors.New("a cell has several lines; add a header row with Name and Email")
 	errColumns   = errors.New("it is unclear which column has the name; add a header row with Name and Email")
 )
 
-// Parse reads a list. After a header row, it reads only the columns of the name and the mail address.
-func Parse(text string) (lines []Line) {
-	var header *columns
-	for number, raw := range rows(text) {
-		line := Line{Number: number, Text: userinput.Trim(raw), raw: raw, header: header}
-		if userinput.NamesNothing(strings.ReplaceAll(raw, `""`, "")) || separatorHint.MatchString(line.Text) {
-			continue
-		}
-		if found := parseHeader(raw); found != nil {
-			header = found
-			continue
-		}
-		switch {
-		case header != nil && header.count > 1 && strings.ContainsRune(raw, header.separator):
-			line.People, line.Err = header.parseRow(raw)
-		case strings.Contains(raw, "\n"):
-			line.Err = errLineBreak
-		default:
-			line.People, line.Err = parseList(fieldName.ReplaceAllString(line.Text, ""), separators)
-		}
-		lines = append(lines, line)
+// ParseLine reads the people in one of the Rows of a list. It returns at least one, or an error.
+func ParseLine(line string) ([]Person, error) {
+	if strings.Contains(line, "\n") {
+		return nil, errLineBreak
 	}
-	return lines
+	return parseList(fieldName.ReplaceAllString(userinput.Trim(line), ""), separators)
+}
+
+// ParseOne reads one mail address, which may have a name.
+func ParseOne(text string) (Person, error) {
+	people, err := parseEntry(text, parseAddress)
+	if err != nil {
+		return Person{}, err
+	}
+	if len(people) > 1 {
+		return Person{}, fmt.Errorf("%.80q has several mail addresses", text)
+	}
+	return people[0], nil
+}
+
+// Unwrap reads one address with something around it, as in "Ann Lee <ann@example.com>" or "mailto:ann@example.com".
+// It reports false for an address by itself, and for a text that it does not understand. Unlike ParseOne, it leaves
+// it to the caller which addresses are valid.
+func Unwrap(text string) (Person, bool) {
+	if !hasAddress(text) {
+		return Person{}, false
+	}
+	trimmed := strings.TrimRight(userinput.Trim(text), separators)
+	if parts := split(trimmed, ';'); len(parts) > 1 && slices.ContainsFunc(parts[1:], hasAddress) {
+		return Person{}, false
+	}
+	people, err := parseEntry(trimmed, func(address string) (string, error) { return withoutScheme(address), nil })
+	if err != nil || len(people) > 1 || strings.Count(people[0].Address, "@") != 1 {
+		return Person{}, false
+	}
+	return people[0], people[0].Address != strings.TrimPrefix(event.FoldName(strings.TrimSpace(text)), "sip:")
+}
+
+// Bare returns the address that Unwrap finds, or else the text.
+func Bare(text string) string {
+	if person, isWrapped := Unwrap(text); isWrapped {
+		return person.Address
+	}
+	return text
+}
+
+// Cells divides a row that is no valid CSV, because somebody has typed it. Quotes and parentheses may be anywhere in a
+// cell, and protect the separators in them.
+func Cells(row string, separator rune) []string {
+	cells := split(row, separator)
+	for i, cell := range cells {
+		cells[i] = unquote(cell)
+	}
+	return cells
 }
 
 func hasAddress(text string) bool { return strings.Contains(text, "@") }
@@ -76,7 +96,7 @@ func parseList(text, separators string) (people []Person, err error) {
 		return nil, noAddress(text)
 	}
 	if separators == "" {
-		return parseEntry(text)
+		return parseEntry(text, parseAddress)
 	}
 	parts := slices.DeleteFunc(split(text, rune(separators[0])), func(part string) bool { return unquote(part) == "" })
 	if separators[0] == ',' {
@@ -120,7 +140,7 @@ func nameInCells(cells []string) (string, error) {
 	if len(cells) > 1 && len(words) > 2 {
 		return "", errColumns
 	}
-	return parseName(strings.Join(words, " "))
+	return ParseName(strings.Join(words, " "))
 }
 
 // joinSurnames undoes the split of "Lee, Ann <ann@example.com>", which Outlook writes without quotes.

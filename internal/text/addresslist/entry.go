@@ -34,14 +34,14 @@ var (
 )
 
 // parseEntry reads an address with its name, or addresses with only spaces between them.
-func parseEntry(text string) (people []Person, err error) {
+func parseEntry(text string, readAddress func(string) (string, error)) (people []Person, err error) {
 	text = strings.Join(strings.Fields(unquote(text)), " ")
 	text = nestedLink.ReplaceAllString(text, "<$1> <$2>")
 	bracketed := false
 	for _, found := range addressInText.FindAllString(text, -1) {
 		bare := strings.Trim(found, "<>()[] ")
 		bracketed = bracketed || bare != found
-		address, err := parseAddress(bare)
+		address, err := readAddress(bare)
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func parseEntry(text string) (people []Person, err error) {
 	case name != "" && !bracketed && !isFullName(name): // probably an address with a space in it
 		return nil, noAddress(text)
 	}
-	if people[0].Name, err = parseName(name); err != nil {
+	if people[0].Name, err = ParseName(name); err != nil {
 		return nil, err
 	}
 	return people, nil
@@ -75,12 +75,16 @@ func isFullName(text string) bool {
 	return len(words) > 1 && beginsName(words[0]) && beginsName(words[len(words)-1])
 }
 
-func parseAddress(text string) (string, error) {
+func withoutScheme(text string) string {
 	address := event.FoldName(unquote(userinput.Bare(text)))
 	if link, isLink := strings.CutPrefix(address, "mailto:"); isLink {
 		address, _, _ = strings.Cut(link, "?")
 	}
-	address = strings.TrimPrefix(strings.TrimPrefix(address, "smtp:"), "sip:")
+	return strings.TrimPrefix(strings.TrimPrefix(address, "smtp:"), "sip:")
+}
+
+func parseAddress(text string) (string, error) {
+	address := withoutScheme(text)
 	isSymbol := func(r rune) bool { return r > unicode.MaxASCII && !unicode.In(r, unicode.L, unicode.M, unicode.Nd) }
 	if len(address) > maxAddressBytes || strings.ContainsFunc(address, isSymbol) {
 		return "", noAddress(text)
@@ -91,7 +95,8 @@ func parseAddress(text string) (string, error) {
 	return address, nil
 }
 
-func parseName(text string) (string, error) {
+// ParseName reads the name of a person.
+func ParseName(text string) (string, error) {
 	name := norm.NFC.String(strings.Join(strings.Fields(text), " "))
 	paired := strings.Count(name, "(") == strings.Count(name, ")") && strings.Count(name, `"`)%2 == 0
 	if !paired || strings.ContainsAny(name, "@<>\ufffd") || strings.ContainsFunc(name, plain.Steers) {

@@ -14,8 +14,8 @@ var (
 	closesCell = regexp.MustCompile(`^([^"]|"")*" *($|[\t;,|])`)
 )
 
-// rows returns the lines of a text with their numbers. It joins those over which a quoted cell extends.
-func rows(text string) iter.Seq2[int, string] {
+// Rows returns the lines of a text with their numbers. It joins those over which a quoted cell extends.
+func Rows(text string) iter.Seq2[int, string] {
 	hasOddQuote := func(line string) bool { return strings.Count(line, `"`)%2 == 1 }
 	return func(yield func(int, string) bool) {
 		lines := plain.Split(text)
@@ -32,22 +32,4 @@ func rows(text string) iter.Seq2[int, string] {
 			first = end
 		}
 	}
-}
-
-// BadLines returns the lines with an error as a list to correct. It keeps their header rows, without which another
-// column could pass for the mail address.
-func BadLines(lines []Line) string {
-	var kept []string
-	var header *columns
-	for _, line := range lines {
-		if line.Err == nil {
-			continue
-		}
-		if line.header != header {
-			header = line.header
-			kept = append(kept, header.text)
-		}
-		kept = append(kept, line.raw)
-	}
-	return strings.Join(kept, "\n")
 }

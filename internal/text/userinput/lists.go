@@ -26,21 +26,28 @@ var (
 	dnPart = regexp.MustCompile(`^\s*(?:[A-Za-z][A-Za-z0-9-]*|\d+(?:\.\d+)*)\s*=`)
 	// quotedItem matches an item in double quotes that has a separator, and the separator after it.
 	quotedItem = regexp.MustCompile(`^\s*"([^"]*[,;][^"]*)"\s*(?:[,;]|$)`)
-	// addressList matches a list that begins with an address. The parameters of a SIP address have an equals sign.
-	addressList = regexp.MustCompile(`^\s*[^\s,;=@"]+@[^\s,;=@"]+\s*[,;][^=]*$`)
+	// quotedName matches an address after a name in double quotes, and the separator after it.
+	quotedName = regexp.MustCompile(`^\s*("[^"]*"\s*<[^<>]*@[^<>]*>)\s*(?:[,;]|$)`)
+	// addressList matches a list that begins with an address. The address may follow a name, in angle brackets. The
+	// parameters of a SIP address have an equals sign.
+	addressList = regexp.MustCompile(`^(?:\s*[^\s,;=@"]+@[^\s,;=@"]+|[^=@<]*<[^\s,;=<>]+@[^\s,;=<>]+>)\s*[,;][^=]*$`)
 )
 
 // Split splits lists at commas and semicolons, and leaves out empty items. These do not separate:
 //
 //   - the commas of a distinguished name: a part like OU=x belongs to an earlier part like CN=y. So two distinguished
 //     names must be separated by a semicolon or given one by one;
-//   - those inside an item in double quotes, which are removed;
+//   - those inside an item in double quotes, which are removed, or inside a quoted name before an address;
 //   - a character after a backslash, which is not removed.
 func Split(texts []string) (items []string) {
 	for _, rest := range texts {
 		inDN := false // the last item is a distinguished name that may continue
 		for rest != "" {
-			if quoted := quotedItem.FindStringSubmatch(rest); quoted != nil {
+			quoted := quotedItem.FindStringSubmatch(rest)
+			if quoted == nil {
+				quoted = quotedName.FindStringSubmatch(rest)
+			}
+			if quoted != nil {
 				items, rest, inDN = append(items, quoted[1]), rest[len(quoted[0]):], false
 				continue
 			}

@@ -135,6 +135,9 @@ func mailAddressOf(st *chat.State, user event.Principal) string {
 	if !st.Enabled(user) || st.Preferences(user).NoMail || isProgram || st.CheckOpen(user) != nil {
 		return ""
 	}
+	if _, isOwed := st.OwedInvitation(user); isOwed {
+		return ""
+	}
 	for in := range st.SignIns(user) {
 		if in.Door == event.DoorLink && directory.NoSecret(&u.Secret) { // the invitation is not accepted yet
 			return ""

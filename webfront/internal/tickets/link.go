@@ -52,3 +52,6 @@ func (t Ticket) IsOutdatedLink(st *chat.State, link *chat.SignedIn) bool {
 	}
 	return !strings.HasSuffix(t.Token, digestOf(account.Info.Email)) && !strings.HasSuffix(t.Token, digestOf(""))
 }
+
+// ProviderLink returns the link that begins a single sign-on in the web client at an address.
+func ProviderLink(pageURL string) string { return pageURL + "/chat/v1/provider" }

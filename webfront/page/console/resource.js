@@ -37,6 +37,7 @@ import { get, may, Problem, some } from "./request.js";
  * @property {(o: any) => Child[]} [notices] above the form
  * @property {(o: any, signal: AbortSignal) => Child[]} [cards] the first three stand beside the form, the others below it
  * @property {(o: any) => Child[]} [actions]
+ * @property {() => Child[]} [listActions] above the list
  * @property {(o: any) => Child} removal what is lost with one
  * @property {(changed: Record<string, any>, o: any) => Child | Promise<Child>} [warning] what a change does that what_if cannot tell
  * @property {Record<string, any>} [force] parameters of a removal
@@ -131,7 +132,7 @@ export function resource(page, r) {
     const fields = r.filters ? fieldsOf("GET", all, r.filters) : [];
     fill(
       main,
-      heading(page.title, r.hint, add),
+      heading(page.title, r.hint, ...(r.listActions?.() ?? []), add),
       r.filters && form({ fields, values, submit: "Find", run, inline: true, live: true, label: "Filters" }),
       results,
     );

@@ -2,6 +2,7 @@
 
 import { el } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
+import { inviteDialog } from "../client/people/invitedialog.js";
 import { allowed } from "./described.js";
 import { factorsOfUser } from "./factors.js";
 import { reload } from "./links.js";
@@ -26,6 +27,9 @@ const mayChange = (u) => may("user.change") && (!u.privileged || may("admin.chan
 
 /** @param {any} u */
 function state(u) {
+  if (u.may_chat && u.mail_refused) {
+    return badge("Mail is refused", "bad");
+  }
   if (u.may_chat) {
     return badge("Can chat", "good");
   }
@@ -51,6 +55,15 @@ async function passwordLink(u) {
   );
   await secret("Link to set the password", "Link", made.link, hint);
   reload();
+}
+
+/** @param {string} [text] the list at the start */
+function invite(text) {
+  const post = (/** @type {object} */ body, /** @type {boolean} */ preview) =>
+    send("POST", "/invitations", body, { what_if: preview });
+  const how =
+    "One person a line, or a list from Outlook or a spreadsheet. Without a mail server, you get links to pass on.";
+  inviteDialog({ how, text, peek: (list) => post({ list }, true), post }).addEventListener("close", () => reload());
 }
 
 /** @param {any} u */
@@ -309,6 +322,7 @@ export const users = resource(
     noun: "user",
     hint: "The people who can sign in.",
     lists: true,
+    listActions: () => [may("user.change") && action("Invite people", () => invite())],
     id: (u) => plain(u.user),
     name: nameOf,
     columns: [
@@ -366,6 +380,8 @@ export const users = resource(
       privileged: null,
       bot: null,
       second_factors: null,
+      mail_refused: null,
+      invitation_queued: null,
     },
     readonly: (u) => !mayChange(u),
     summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
@@ -376,6 +392,9 @@ export const users = resource(
           "A change of groups from the single sign-on provider is waiting, because it would end a compliance rule.",
           may("user.change") && action("Review the change", () => acceptGroups(u)),
         ),
+      u.mail_refused &&
+        banner("warn", `The last mail to ${u.email} was refused. Correct the address. The answer: ${u.mail_refused}`),
+      u.invitation_queued && banner("", "An invitation waits for the mail server."),
       u.directory &&
         banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
       may("user.change") && !mayChange(u) && banner("", "This user has a role. Only an administrator can change them."),
@@ -385,6 +404,7 @@ export const users = resource(
         banner(
           "warn",
           `${nameOf(u)} has no password yet.`,
+          action("Invite", () => invite(plain(u.user))),
           action("Make a link to set it", () => passwordLink(u)),
         ),
     ],

@@ -131,6 +131,7 @@ const adminRoutesWithoutContent = `
 	/review/items GET; /review/close POST; /review/items/{item}/escalate POST; /review/items/{item}/hide POST;
 	/review/items/{item}/hold POST; /bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET;
 	/rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST; /invitations POST; /duplicate-accounts GET;
+	/invitations GET;
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST; /deletion GET;
 	/resume POST; /approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE;
 	/approvals/{approval}/approve POST; /second-factor GET POST DELETE; /users/{user}/second-factors DELETE;

@@ -49,7 +49,7 @@ var (
 )
 
 // Who describes what a list of principals accepts.
-const Who = "SIP addresses, names of users and groups, distinguished names of groups and units, domain:NAME, or \"*\" for everyone"
+const Who = "addresses, names of users and groups, distinguished names of groups and units, domain:NAME, or \"*\" for everyone"
 
 const (
 	principals = "ADDRESSES"
@@ -396,7 +396,7 @@ func directory() []Verb {
 	unit := func(what string) Option {
 		return Option{Name: "unit", Value: "DN", Help: "put the " + what + " into this organisational unit; \"\" for none"}
 	}
-	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "SIP address, a name in the pool's domain, or id", path: "/users", nameKey: "user", nameFlag: "identity",
+	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "address, a name in the pool's domain, or id", path: "/users", nameKey: "user", nameFlag: "identity",
 		read: roles.UserRead, create: roles.UserChange,
 		makes: "Make an account", shows: "Show an account, or all that match the filters", alters: "Change an account", drops: "Remove an account with its sessions and roles", question: "Remove user %s, with all roles?",
 		long: map[string]string{"set": "A password, even the same one again, ends all sign-ins, " +
@@ -465,6 +465,14 @@ func directory() []Verb {
 			Method: http.MethodGet, Path: "/bot-tokens", Right: roles.UserRead,
 			Options: []Option{filter("only tokens whose user or room contains these words"), resultSize, skip},
 			Columns: []Column{{"USER", "user"}, {"ID", "id"}, {"ROOM", "room"}, {"SINCE", "since"}, {"CLIENT", "client"}}},
+		Verb{Words: "user invitations", Short: "Show the mailed invitations of people who cannot sign in yet",
+			Long: "A queued invitation waits for the mail server for up to 7 days. `parley pool jobs` shows the\n" +
+				"server's last answer at the job mail. `parley user sign-out` withdraws the invitation.",
+			Method: http.MethodGet, Path: "/invitations", Right: roles.UserRead,
+			Options: query(Option{Name: "status", Value: "STATUS", Values: []string{"queued", "sent", "failed"},
+				Help: "only invitations that are queued, sent or failed"}),
+			Columns: []Column{{"USER", "user"}, {"MAIL", "mail_to"}, {"STATUS", "status"}, {"SINCE", "since"},
+				{"WHY", "detail"}}},
 		Verb{Words: "user duplicates", Short: "Show accounts that may belong to one person",
 			Long:   "Two accounts are listed if they share a present, former or mail address, and one is enabled.",
 			Method: http.MethodGet, Path: "/duplicate-accounts", Right: roles.UserRead,

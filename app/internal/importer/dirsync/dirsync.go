@@ -12,8 +12,8 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/access/whois"
 	"parley/log/event"

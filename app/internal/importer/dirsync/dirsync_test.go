@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

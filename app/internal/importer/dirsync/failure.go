@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 )
 
 // A read skips nearly everybody if it skips at least minSkipped people, and skippedPerUsable for each usable one.

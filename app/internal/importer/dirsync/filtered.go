@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/directory"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/projections/chat/directory/bulk"
 )
 

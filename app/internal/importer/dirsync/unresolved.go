@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -8,7 +8,7 @@ import (
 	ber "github.com/go-asn1-ber/asn1-ber"
 	"github.com/go-ldap/ldap/v3"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 )
 
 // assertion is a part of a filter that tests one attribute.

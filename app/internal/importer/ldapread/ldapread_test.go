@@ -9,8 +9,8 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/admin/dirimport"
 	"parley/internal/base/ldapconn"
 	"parley/log/event"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/internal/base/ldapconn"
 	"parley/log/event"
 )

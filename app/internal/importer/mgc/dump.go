@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
-	"parley/app/internal/importer/sheet"
+	"parley/internal/text/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )

@@ -116,9 +116,15 @@ func (a *Archives) mailServer(name string) (compliance.MailServer, error) {
 	return compliance.MailServer{}, fmt.Errorf("the configuration of node %s has no mail server %q; add it under mail_servers", a.Pool.Node(), name)
 }
 
+// userMailServer returns the server for mail to users. All mails share its OAuth token.
+func (a *Archives) userMailServer() (compliance.MailServer, error) {
+	a.userMail.once.Do(func() { a.userMail.server, a.userMail.err = a.mailServer(a.Config.Mail.Server) })
+	return a.userMail.server, a.userMail.err
+}
+
 // SendMail sends one message through the server that the configuration has for mail to users.
 func (a *Archives) SendMail(ctx context.Context, from, to string, message []byte) error {
-	server, err := a.mailServer(a.Config.Mail.Server)
+	server, err := a.userMailServer()
 	if err != nil {
 		return err
 	}
@@ -127,7 +133,7 @@ func (a *Archives) SendMail(ctx context.Context, from, to string, message []byte
 
 // ProbeMail checks that the server of SendMail admits this node.
 func (a *Archives) ProbeMail(ctx context.Context) error {
-	server, err := a.mailServer(a.Config.Mail.Server)
+	server, err := a.userMailServer()
 	if err != nil {
 		return err
 	}

@@ -48,10 +48,16 @@ type Archives struct {
 
 	Spool        compliance.Spool // for files on their way to a bucket or a client
 	Destinations *destination.Guard
-	AskHoldings  func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
-	Members      func() []adminapi.Member
-	Peers        Peers
-	Drained      *atomic.Bool // of this node
+
+	userMail struct { // see userMailServer
+		once   panics.Once
+		server compliance.MailServer
+		err    error
+	}
+	AskHoldings func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
+	Members     func() []adminapi.Member
+	Peers       Peers
+	Drained     *atomic.Bool // of this node
 
 	Feeds  *compliance.Feeds
 	Locked *locked.Archive

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/app/internal/importer/dirimport"
+	"parley/internal/admin/dirimport"
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"

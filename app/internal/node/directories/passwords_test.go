@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"

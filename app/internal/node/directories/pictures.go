@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/internal/base/ldapconn"
 	"parley/internal/front/admission"
 	"parley/internal/front/portrait"

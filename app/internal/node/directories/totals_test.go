@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -47,6 +47,7 @@ type response struct {
 	Error     string        `json:"error,omitempty"`
 	Class     mailerr.Class `json:"class,omitempty"`
 	OfMailbox bool          `json:"of_mailbox,omitempty"`
+	Postponed bool          `json:"postponed,omitempty"`
 }
 
 // Forwarder asks other nodes, and answers them. Set the exported fields before its first use.
@@ -137,6 +138,9 @@ func (r response) err(node event.NodeID) error {
 	if r.OfMailbox {
 		err = mailerr.OfMailbox(err)
 	}
+	if r.Postponed {
+		err = mailerr.Postponed(err)
+	}
 	return r.Class.Wrap(err)
 }
 
@@ -153,7 +157,10 @@ func (f *Forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var result response
 	if err := f.serve(r.Context(), q); err != nil {
-		result = response{Error: err.Error(), Class: mailerr.ClassOf(err), OfMailbox: mailerr.IsOfMailbox(err)}
+		result = response{
+			Error: err.Error(), Class: mailerr.ClassOf(err),
+			OfMailbox: mailerr.IsOfMailbox(err), Postponed: mailerr.IsPostponed(err),
+		}
 	}
 	_ = answer.JSON(w, http.StatusOK, result) // an error means that the other node has gone
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/front/access/apart"
+	"parley/internal/text/addresslist"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -160,6 +161,7 @@ func authors(st *chat.State, user event.Principal, names []string) (out []event.
 // parsePerson returns the address that a typed name can be, and the words to look for in display names. There are no
 // words if it is a whole address, or the name of an account that mayName accepts.
 func parsePerson(st *chat.State, name string, mayName func(event.Principal) bool) (event.Principal, []words.Pattern) {
+	name = addresslist.Bare(name)
 	address := name
 	if !strings.Contains(name, "@") {
 		address += "@" + st.Domain()

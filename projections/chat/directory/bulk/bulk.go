@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/personname"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/dn"
@@ -242,6 +243,8 @@ func (m *importer) user(r *Row) *plan.Fault {
 	info := event.UserInfo{Enabled: true}
 	if u := m.User(who); u != nil {
 		info = u.Info
+	} else {
+		info.DisplayName = personname.Join(r.Name, r.GivenName, r.Surname)
 	}
 	if r.Has&HasUnit != 0 {
 		unit, f := plan.Place(m, r.Unit)

@@ -134,7 +134,7 @@ func TestImportRefuses(t *testing.T) {
 	p.do(unit("Europe", ""), Row{Kind: KindUser, Address: "alice@contoso.test", Unit: "OU=Europe", Has: HasUnit}, group("Traders", "alice@contoso.test"))
 	p.want(`
 1: there is no unit "OU=Nowhere" (rule D3)
-2: the address "sip:nobody" is not valid; use "sip:user@domain" in lower case (rule D1)
+2: the address "nobody" is not valid; use "user@domain" in lower case (rule D1)
 3: there is no group "Ghosts" (rule D3)
 4: there are two rows for sip:carol@contoso.test; keep one (rule D2)
 6: group:#2 cannot become a member of group #4, because the groups would contain each other (rule D5)

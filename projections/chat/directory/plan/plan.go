@@ -275,7 +275,7 @@ func removed(who event.Principal) *Fault {
 }
 
 func badAddress(who event.Principal) *Fault {
-	return Refuse(Invalid, "D1", who, "the address %q is not valid; use \"sip:user@domain\" in lower case", who)
+	return Refuse(Invalid, "D1", who, "the address %q is not valid; use \"user@domain\" in lower case", who.Address())
 }
 
 // PutUser creates an account or replaces its fields. An empty secret keeps the old one.

@@ -9,7 +9,10 @@ import (
 
 // MailRecipient returns a user's mailbox with the user's language, or else with that of the caller.
 func (a *Server) MailRecipient(r *http.Request, user event.Principal, mailbox string) usermail.Recipient {
-	st := a.Pool.State()
-	fallback := usermail.RequesterLanguage(r.Header.Get("Accept-Language"), st.Preferences(CallerOf(r).Who))
-	return usermail.To(mailbox, st.Preferences(user), fallback)
+	return usermail.To(mailbox, a.Pool.State().Preferences(user), a.CallerLanguage(r))
+}
+
+// CallerLanguage returns the language of the caller, for mails to people who have none of their own.
+func (a *Server) CallerLanguage(r *http.Request) usermail.Language {
+	return usermail.RequesterLanguage(r.Header.Get("Accept-Language"), a.Pool.State().Preferences(CallerOf(r).Who))
 }

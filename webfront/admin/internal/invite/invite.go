@@ -1,21 +1,24 @@
-// Package invite has the route that invites a list of people. It first tries the whole list on a copy of the state
-// (plan.go), which is also the preview, and then makes the accounts and sends the mails (send.go).
+// Package invite has the routes of invitations. A request finds its people (entries.go), and tries all of them on a
+// copy of the state (plan.go), which is also the preview. Then it makes the accounts, records that the invitations are
+// owed (commit.go), and watches the mail queue for as long as that moves (await.go). notify.Inviter sends them.
 package invite
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
+	"parley/internal/front/usermail"
 	"parley/internal/text/plain"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
 )
 
-// Route returns the route.
+// Route returns the route that invites.
 func Route(server *core.Server) core.Route {
 	return core.Route{
 		Method: "POST", Path: "/invitations", Right: roles.UserChange,
@@ -32,6 +35,7 @@ type request struct {
 	server      *core.Server
 	origin      chat.Origin
 	byMail      bool
+	language    usermail.Language // of the caller
 	out         adminapi.Invitations
 	invitations []*invitation
 }
@@ -48,6 +52,7 @@ func serve(server *core.Server, w http.ResponseWriter, r *http.Request) error {
 	q := &request{
 		server: server, origin: server.OriginOf(core.CallerOf(r), server.NewID()),
 		byMail: server.Mail != nil && !in.NoMail, out: adminapi.Invitations{WhatIf: core.AsksWhatIf(r)},
+		language: server.CallerLanguage(r),
 	}
 	q.origin.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	if server.SingleSignOn != nil {
@@ -59,7 +64,7 @@ func serve(server *core.Server, w http.ResponseWriter, r *http.Request) error {
 				"nobody was invited: %v; `parley user invite --no-mail` prints the links", err)
 		}
 	}
-	if err := q.plan(r.Context(), in.List); err != nil {
+	if err := q.plan(r.Context(), &in); err != nil {
 		return err
 	}
 	if q.out.WhatIf {
@@ -70,12 +75,17 @@ func serve(server *core.Server, w http.ResponseWriter, r *http.Request) error {
 	}
 	if r.URL.Query().Get(core.KeepAlive.Name) == "true" {
 		return answer.KeptAlive(w, r, server.Logger, func() (adminapi.Invitations, error) {
-			q.send(r)
+			q.carryOut(r.Context())
 			return q.out, nil
 		})
 	}
-	q.send(r)
+	q.carryOut(r.Context())
 	return answer.JSON(w, http.StatusOK, q.out)
+}
+
+func (q *request) carryOut(ctx context.Context) {
+	q.commitAll(ctx)
+	q.awaitMails(ctx)
 }
 
 func checkConfirmed(outside []adminapi.OutsideDomain, confirmed []string) error {

@@ -24,7 +24,7 @@ func (q *request) outsideDomains(ctx context.Context, st *chat.State) ([]adminap
 			people[domain] = append(people[domain], v.User)
 		}
 		// Whoever reads the mailbox gets the account, unless the link only leads to the provider.
-		if domain := mailDomain(v.mailbox); v.ticket != nil && !ownMail[domain] {
+		if domain := mailDomain(v.mailbox); !v.toProvider && !ownMail[domain] {
 			people[domain] = append(people[domain], v.User)
 		}
 	}

@@ -5,22 +5,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/access/logins"
 	"parley/internal/front/access/whois"
-	"parley/internal/text/addresslist"
-	"parley/internal/text/plain"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/webfront/internal/tickets"
-)
-
-const (
-	maxEntries     = 2000 // people and bad lines
-	maxQuotedBytes = 120  // of a bad line
 )
 
 var errNeedsApproval = errors.New("a link for this account needs four-eyes approval: use `parley user password-link`")
@@ -28,48 +25,40 @@ var errNeedsApproval = errors.New("a link for this account needs four-eyes appro
 // invitation is what is to be done for one person.
 type invitation struct {
 	*adminapi.Invitee
-	mailbox  string // of the account, even if no mail is sent
-	commands []chat.Command
-	ticket   *tickets.Ticket // of the password link, which the last command issues; nil with single sign-on
-}
+	mailbox    string // of the account, even if no mail is sent
+	toProvider bool   // the link leads to single sign-on, and sets no password
+	commands   []chat.Command
+	// isOwed says that the audit log has the invitation, or will after the commands. The leader then makes the link.
+	isOwed bool
+	ticket *tickets.Ticket // of a password link that the last command issues
 
-func entriesOf(lines []addresslist.Line) (people []adminapi.Invitee, err error) {
-	for _, line := range lines {
-		if line.Err != nil {
-			people = append(people, adminapi.Invitee{
-				Line: line.Number, Status: adminapi.InviteeBad, Text: plain.Truncate(line.Text, maxQuotedBytes),
-				Detail: line.Err.Error(),
-			})
-		}
-		for _, person := range line.People {
-			people = append(people, adminapi.Invitee{Line: line.Number, Address: person.Address, Name: person.Name})
-		}
-	}
-	if len(people) == 0 || len(people) > maxEntries {
-		return nil, chat.Refuse(chat.CodeInvalid,
-			"the list has %d entries; give 1 to %d mail addresses", len(people), maxEntries)
-	}
-	return people, nil
+	committed event.Offset
+	// ownMail is the end of a mail that is not owed, but waits only in this node's queue.
+	ownMail atomic.Pointer[mailEnd]
 }
 
 // plan decides what happens to each entry of a list, and changes nothing.
-func (q *request) plan(ctx context.Context, list string) (err error) {
-	lines := addresslist.Parse(list)
-	q.out.BadLines = addresslist.BadLines(lines)
-	if q.out.People, err = entriesOf(lines); err != nil {
+func (q *request) plan(ctx context.Context, in *adminapi.Invite) (err error) {
+	scratch := q.server.Pool.Scratch()
+	accounts, err := q.findEntries(scratch, in)
+	if err != nil {
 		return err
 	}
-	scratch := q.server.Pool.Scratch()
+	continues := q.byMail && continuesQueuedList(scratch, q.out.People, accounts)
 	lineOf := map[event.Principal]int{}
 	for i := range q.out.People {
 		person := &q.out.People[i]
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if person.Status == adminapi.InviteeBad {
+		if person.Status == "" {
+			identify(scratch, person, accounts[i])
+		}
+		if !person.IsInvited() {
 			continue
 		}
-		if identify(scratch, person); !person.IsInvited() {
+		if continues && q.wasJustSent(scratch, person.User) {
+			person.Status, person.Detail = adminapi.InviteeSkipped, "an earlier run has sent the invitation"
 			continue
 		}
 		if line, repeated := lineOf[person.User]; repeated {
@@ -88,9 +77,31 @@ func (q *request) plan(ctx context.Context, list string) (err error) {
 		scratch, lineOf[person.User] = after, person.Line
 		q.invitations = append(q.invitations, planned)
 	}
-	q.out.Warnings = append(q.providerWarnings(), q.duplicateWarnings(scratch)...)
+	q.out.Warnings = slices.Concat(q.out.Warnings, q.providerWarnings(), q.duplicateWarnings(scratch))
 	q.out.Outside, err = q.outsideDomains(ctx, scratch)
 	return err
+}
+
+// continuesQueuedList reports whether some people of a list still wait for their invitation. Whoever runs such a list
+// again does not want to end the links of the others, and to put them at the end of the queue.
+func continuesQueuedList(st *chat.State, people []adminapi.Invitee, accounts []string) bool {
+	for i, person := range people {
+		if person.Status != "" {
+			continue
+		}
+		identify(st, &person, accounts[i])
+		if _, isOwed := st.OwedInvitation(person.User); isOwed {
+			return true
+		}
+	}
+	return false
+}
+
+func (q *request) wasJustSent(st *chat.State, user event.Principal) bool {
+	_, isOwed := st.OwedInvitation(user)
+	record := st.MailRecord(user)
+	isRecent := q.server.Now()-record.SettledAt < event.Time(24*time.Hour)
+	return !isOwed && record.Invitation == event.InvitationSent && isRecent && q.hasInvitation(st, user)
 }
 
 func breaks(err error, rule string) bool {
@@ -98,17 +109,22 @@ func breaks(err error, rule string) bool {
 	return refused && refusal.Rule == rule
 }
 
-// identify sets the account and the status of a person.
-func identify(st *chat.State, person *adminapi.Invitee) {
-	matches := whois.Find(st, whois.Clues{Addresses: []string{person.Address}})
+// canSignIn reports whether an account has a way in that works.
+func canSignIn(st *chat.State, account *chat.User) bool {
+	_, bound := st.Binding(account.URI)
+	hasPassword := logins.Keeps(st, account.URI) || !directory.NoSecret(&account.Secret)
+	return bound || hasPassword && !st.SingleSignOnOnly()
+}
+
+// identify sets the account and the status of a person. address is the one that the list gives the account.
+func identify(st *chat.State, person *adminapi.Invitee, address string) {
+	matches := whois.Find(st, whois.Clues{Addresses: []string{address, person.Address}})
 	if len(matches) == 0 {
-		person.User, person.Status = event.UserPrincipal(person.Address), adminapi.InviteeNew
+		person.User, person.Status = event.UserPrincipal(address), adminapi.InviteeNew
 		return
 	}
 	best := matches[0]
 	account, _ := st.User(best.User)
-	_, bound := st.Binding(best.User)
-	hasPassword := logins.Keeps(st, best.User) || !directory.NoSecret(&account.Secret)
 	person.User, person.Detail = best.User, best.String()
 	switch {
 	case matches.Ambiguous():
@@ -120,7 +136,7 @@ func identify(st *chat.State, person *adminapi.Invitee) {
 	case !st.Enabled(best.User):
 		person.Status = adminapi.InviteeDisabled
 		person.Detail += ", and is disabled or may not chat"
-	case bound || account.Info.Bot || hasPassword && !st.SingleSignOnOnly():
+	case account.Info.Bot || canSignIn(st, &account):
 		person.Status = adminapi.InviteeExists
 		person.Detail += ", and needs no invitation"
 	default:
@@ -140,7 +156,7 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 	v.mailbox = directory.Mailbox(info.Email)
 	switch {
 	case !exists:
-		localPart, _, _ := strings.Cut(person.Address, "@")
+		localPart, _, _ := strings.Cut(person.User.Address(), "@")
 		info.DisplayName, info.Enabled = cmp.Or(person.Name, localPart), true
 		v.commands = append(v.commands, &chat.CreateUser{User: person.User, Info: info})
 	case account.Info.Email == "" || info.DisplayName != person.Name:
@@ -150,17 +166,33 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 	if q.byMail {
 		person.MailTo = info.Email
 	}
-	if q.server.SingleSignOn == nil {
-		v.ticket = new(tickets.NewLink(person.User, info.Email))
-		v.commands = append(v.commands, v.ticket.Issue(q.server.Now()))
-		return v
-	}
+	v.toProvider = q.leadsToProvider(&info)
 	for in := range st.SignIns(person.User) {
-		if in.Door == event.DoorLink { // an earlier invitation, which would be a way round the provider
+		if v.toProvider && in.Door == event.DoorLink { // an earlier invitation, which would be a way round the provider
 			v.commands = append(v.commands, &chat.SignOut{User: person.User, ID: string(in.SignIn)})
 		}
 	}
+	// The password link of an account with a role is made now, while its safeguards can look at the caller.
+	v.isOwed = q.byMail && st.Uses(event.Format07) && (v.toProvider || st.AdminRoles(person.User) == 0)
+	switch {
+	case v.isOwed && !q.isQueuedAlready(st, v):
+		v.commands = append(v.commands, &chatcmd.OweInvitation{
+			User: person.User, To: info.Email, Provider: v.toProvider, Language: string(q.language),
+		})
+	case !v.isOwed && !v.toProvider:
+		v.ticket = new(tickets.NewLink(person.User, info.Email))
+		v.commands = append(v.commands, v.ticket.Issue(q.server.Now()))
+	}
 	return v
+}
+
+// leadsToProvider reports whether the invitation of an account leads to single sign-on instead of setting a password.
+func (q *request) leadsToProvider(*event.UserInfo) bool { return q.server.SingleSignOn != nil }
+
+// isQueuedAlready reports whether the same invitation is owed. It then keeps its place in the queue.
+func (q *request) isQueuedAlready(st *chat.State, v *invitation) bool {
+	owed, exists := st.OwedInvitation(v.User)
+	return exists && owed.Provider == v.toProvider && st.InvitationObstacle(&owed, q.server.Now()) == ""
 }
 
 // try returns the state after an invitation, so that no account is made for one that the rules would refuse.
@@ -175,6 +207,9 @@ func (q *request) try(before *chat.State, v *invitation) (*chat.State, error) {
 		decision, err := chat.Decide(st, chat.Request{Origin: origin, Command: command}, env)
 		if len(decision.Needs) > 0 || breaks(err, chat.RuleSecond) {
 			return nil, errNeedsApproval
+		}
+		if _, owes := command.(*chatcmd.OweInvitation); owes && !st.Enabled(v.User) {
+			break
 		}
 		if err != nil {
 			return nil, err

@@ -601,6 +601,8 @@ export const words = {
   "Gets an invitation for the account {0}.": "سيتلقى دعوة للحساب {0}.",
   "Has an account already: {0}": "لديه حساب بالفعل: {0}",
   "Is in the list twice.": "مكرر في القائمة.",
+  "Is left out.": "مستبعد.",
+  "The invitation waits for the mail server, and is sent later.": "الدعوة تنتظر خادم البريد، وستُرسل لاحقًا.",
   "Has a disabled account: {0}": "لديه حساب معطّل: {0}",
   "This was the address of {0}. For another person, create the account in the console first.": "كان هذا عنوان {0}. إن كان شخصًا آخر فأنشئ الحساب في وحدة التحكم أولًا.",
   "Several accounts have this address.": "عدة حسابات لها هذا العنوان.",

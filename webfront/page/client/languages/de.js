@@ -601,6 +601,8 @@ export const words = {
   "Gets an invitation for the account {0}.": "Erhält eine Einladung für das Konto {0}.",
   "Has an account already: {0}": "Hat schon ein Konto: {0}",
   "Is in the list twice.": "Steht doppelt in der Liste.",
+  "Is left out.": "Wird ausgelassen.",
+  "The invitation waits for the mail server, and is sent later.": "Die Einladung wartet auf den Mailserver und wird später gesendet.",
   "Has a disabled account: {0}": "Hat ein deaktiviertes Konto: {0}",
   "This was the address of {0}. For another person, create the account in the console first.": "Das war die Adresse von {0}. Legen Sie für eine andere Person das Konto zuerst in der Konsole an.",
   "Several accounts have this address.": "Mehrere Konten haben diese Adresse.",

@@ -14,10 +14,11 @@ import { withoutRules } from "../server/reasons.js";
  */
 
 /** @param {Invitee} person */
-export const isInvited = (person) => ["new", "again"].includes(person.status);
+export const isInvited = (person) => ["new", "again", "queued"].includes(person.status);
 
 /** @param {Invitee} person */
-export const needsAttention = (person) => !isInvited(person) && !["exists", "repeated"].includes(person.status);
+export const needsAttention = (person) =>
+  !isInvited(person) && !["exists", "repeated", "skipped"].includes(person.status);
 
 /** @param {Invitee} person @returns {string} */
 function statusOf(person) {
@@ -27,6 +28,10 @@ function statusOf(person) {
       return say("Gets a new account.");
     case "again":
       return say("Gets an invitation for the account {0}.", account);
+    case "queued":
+      return say("The invitation waits for the mail server, and is sent later.");
+    case "skipped":
+      return say("Is left out.");
     case "exists":
       return say("Has an account already: {0}", account);
     case "repeated":
@@ -51,7 +56,8 @@ function outcomeOf(person, preview) {
     const label = say("Link for {0}", person.address ?? "");
     return el("input", { value: person.link, readonly: true, dir: "ltr", "aria-label": label, onfocus });
   }
-  return isInvited(person) && !preview ? say("The invitation is sent.") : statusOf(person);
+  const isSent = isInvited(person) && person.status !== "queued" && !preview;
+  return isSent ? say("The invitation is sent.") : statusOf(person);
 }
 
 /**
@@ -63,7 +69,8 @@ export function inviteeRows(people, preview) {
     const address = person.mail_to ?? person.address ?? person.text;
     const who = el("strong", {}, el("bdi", {}, person.name ? `${person.name} <${address}>` : address));
     const outcome = el("span", { class: needsAttention(person) ? "said" : "" }, outcomeOf(person, preview));
-    const cause = person.status === "bad" ? el("small", { lang: "en", dir: "ltr" }, person.detail) : null;
+    const hasCause = ["bad", "skipped"].includes(person.status);
+    const cause = hasCause ? el("small", { lang: "en", dir: "ltr" }, person.detail) : null;
     return el("li", {}, el("div", { class: "grow" }, who, outcome, cause));
   });
 }

@@ -1,6 +1,6 @@
 // Package dirimport reads accounts, groups and organisational units from files that a directory service, such as Active
 // Directory, has exported in CSV or LDIF. It returns them as rows for the command chat.ImportDirectory. A Listing
-// reads the entries of an LDAP server by the same rules.
+// reads the entries of an LDAP server by the same rules, and ReadPeople a list of people to invite.
 //
 // The package only parses, and its memory use is bounded. It opens no files and makes no requests. The rules of package
 // chat decide what the rows change; chat.State.CheckImport checks the rows without changing anything.
@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/app/internal/importer/sheet"
+	"parley/internal/text/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -153,7 +153,7 @@ func FormatIn(r io.Reader, encoding string) Format {
 			break
 		}
 	}
-	if sheet.HasHeader(head, isColumn) {
+	if sheet.HasHeader(head, isColumn) || isPastedList(head) {
 		return FormatCSV
 	}
 	return ""

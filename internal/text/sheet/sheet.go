@@ -20,6 +20,8 @@ const (
 	maxRowBytes = 32 << 20 // 100,000 distinguished names fit
 )
 
+var separators = []rune{',', ';', '\t', '|'}
+
 // RowError is about a row that cannot be divided into cells. The rows after it can be read.
 type RowError struct {
 	Line int
@@ -55,6 +57,32 @@ func NewReader(text io.Reader, known func(name string) bool) (*Reader, error) {
 func HasHeader(head []byte, known func(name string) bool) bool {
 	n, _ := formOf(head, known).headerIn(head, known)
 	return n > 0
+}
+
+// SeparatorOf returns the separator with which one line has the most known names of columns, and their number.
+func SeparatorOf(header string, known func(name string) bool) (separator rune, most int) {
+	separator = separators[0]
+	for _, comma := range separators {
+		names, _ := Cells(header, comma) // none, if the line has another separator between its quoted cells
+		if len(names) == 1 && strings.ContainsAny(header, string(separators)) {
+			continue
+		}
+		if n := len(slices.DeleteFunc(names, func(name string) bool { return !known(name) })); n > most {
+			separator, most = comma, n
+		}
+	}
+	return separator, most
+}
+
+// Cells divides one row.
+func Cells(row string, separator rune) ([]string, error) {
+	row = strings.TrimPrefix(row, "\ufeff")
+	return form{comma: separator, spaced: separator != '\t'}.reader(strings.NewReader(row)).Read()
+}
+
+// IsBlank reports whether a line has no data, whatever its separator is.
+func IsBlank(line string) bool {
+	return blank([]string{strings.Trim(userinput.Trim(line), string(separators)+`" `)}, 0)
 }
 
 // Read returns the next cells, which are valid until the next call, and their line. At the end the error is io.EOF.
@@ -137,7 +165,7 @@ func formOf(head []byte, known func(string) bool) form {
 	first, _, _ := bytes.Cut(head, []byte("\n"))
 	said := strings.ToLower(strings.Trim(string(first), "\" ,;\t"))
 	best, most := form{comma: ',', header: 1}, 0
-	for _, comma := range []rune{',', ';', '\t', '|'} {
+	for _, comma := range separators {
 		if said == "sep=" && strings.Count(string(first), string(comma)) == 0 || strings.HasPrefix(said, "sep=") && len(said) == 5 && rune(said[4]) != comma {
 			continue
 		}
@@ -151,6 +179,9 @@ func formOf(head []byte, known func(string) bool) form {
 				best.header = line
 			}
 		}
+	}
+	if most == 0 { // the header may have only one known column among others
+		best.comma, _ = SeparatorOf(string(first), known)
 	}
 	if line := bytes.Split(head, []byte("\n"))[best.header-1]; best.comma != '\t' && bytes.ContainsRune(line, best.comma) &&
 		bytes.Count(line, []byte{byte(best.comma), ' '}) == bytes.Count(line, []byte{byte(best.comma)}) {

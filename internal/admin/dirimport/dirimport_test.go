@@ -231,7 +231,7 @@ func TestLDIF(t *testing.T) {
 13 ou ID=bbbbbbbb-0000-4000-8000-000000000002 Name=Users Unit=
 17 user Address=sip:alice@contoso.test Name=Adams, Alice Unit=ou=Europe DisplayName=Alice Åå Email=alice.adams@contoso.test GivenName=Alice Surname=Adams Company=Contoso Enabled=false
 31 user Address=sip:bob@contoso.test Name=Bob Unit=cn=Users Email=bob@elsewhere.test Enabled=false
-38 skipped: an account without a SIP address
+38 skipped: an account without an address
 41 skipped: a machine
 46 group ID=04030201-0605-0807-090a-0b0c0d0e0f10 Name=Traders Unit=ou=Europe Members=[CN=Adams\, Alice,OU=Europe,DC=contoso,DC=test CN=Bob,CN=Users,DC=contoso,DC=test]
 53 bad: the list of members is incomplete: those from 1500 on are missing; also search for member;range=1500-*, and add the result to the file
@@ -239,7 +239,7 @@ func TestLDIF(t *testing.T) {
 60 ou Remove=true Name=Asia Unit=
 63 bad: the file does not say whether this was an account or a group; remove it by address or name (CSV, column remove)
 66 bad: the change type "modify" is not supported: only entries, and changes that add or delete an entry, can be read
-72 skipped: an account without a SIP address
+72 skipped: an account without an address
 76 bad: the record begins with "cn", not with its distinguished name
 77 skipped: an entry whose objectClass is missing or hidden
 79 bad: "nonsense" is not a distinguished name, such as OU=Sales,DC=contoso,DC=test

@@ -1,6 +1,7 @@
 package dirimport
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/hex"
 	"errors"
@@ -10,13 +11,16 @@ import (
 	"slices"
 	"strings"
 
-	"parley/app/internal/importer/sheet"
+	"parley/internal/text/addresslist"
+	"parley/internal/text/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/directory/dn"
 )
+
+const headBytes = 32 << 10
 
 func isColumn(name string) bool { return columnOf(name) != "" }
 
@@ -27,7 +31,17 @@ func readCSV(in *reading) {
 		in.yield(chat.ImportRow{}, err)
 		return
 	}
-	r, err := sheet.NewReader(text, isColumn)
+	buffered := bufio.NewReaderSize(text, headBytes)
+	head, err := buffered.Peek(headBytes)
+	if err != nil && !errors.Is(err, io.EOF) {
+		in.yield(chat.ImportRow{}, in.failed("read the header of the CSV", err))
+		return
+	}
+	if cmp.Or(in.o.Kind, bulk.KindUser) == bulk.KindUser && len(in.o.AddressFrom) == 0 && isPastedList(head) {
+		readPastedList(in, buffered)
+		return
+	}
+	r, err := sheet.NewReader(buffered, isColumn)
 	if err != nil {
 		in.yield(chat.ImportRow{}, in.failed("read the header of the CSV", err))
 		return
@@ -55,7 +69,8 @@ func readCSV(in *reading) {
 			in.yield(chat.ImportRow{}, in.failed("read CSV", err))
 			return
 		case t.head == nil:
-			if t.head, err = newHeader(record); err == nil {
+			t.head = newHeader(record)
+			if err = t.head.doubt; err == nil {
 				err = t.check()
 			}
 			if err != nil {
@@ -74,14 +89,14 @@ type table struct {
 	head  *header
 	spare []attribute // reused memory of the last entry
 	short *RowError   // error for the last row if it has fewer cells than the header
+	// unclearState, if set, is told of a cell of the stateColumns that is not understood, which is then no error.
+	unclearState func(line uint32, column, value string)
 }
+
+// stateColumns say whether an account may be used.
+var stateColumns = []string{"enabled", "remove", colBlocked, colStatus}
 
 func (t *table) has(column string) bool { return slices.Contains(t.head.columns, column) }
-
-// named returns the index of the column with this name in the file, or -1.
-func (t *table) named(name string) int {
-	return slices.IndexFunc(t.head.names, func(n string) bool { return plainName(n) == plainName(name) })
-}
 
 // check returns an error if the table has no column that identifies its objects.
 func (t *table) check() error {
@@ -89,7 +104,7 @@ func (t *table) check() error {
 	kind := cmp.Or(t.in.o.Kind, bulk.KindUser)
 	want := ""
 	switch {
-	case known(colAttribute+"dn", "kind"), slices.ContainsFunc(t.in.o.AddressFrom, func(name string) bool { return t.named(name) >= 0 }):
+	case known(colAttribute+"dn", "kind"), slices.ContainsFunc(t.in.o.AddressFrom, func(name string) bool { return t.head.named(name) >= 0 }):
 	case kind == bulk.KindUser && !known("address", colProxy, "email", colLogin):
 		want = "address"
 	case kind != bulk.KindUser && !known("name", "display_name", "id"):
@@ -116,23 +131,16 @@ func (t *table) row(record []string, line uint32) bool {
 	if len(record) < len(t.head.columns) { // spreadsheets omit empty cells at the end
 		t.short = &RowError{line, fmt.Errorf("the row has %d of %d cells and no line end: the file is cut off", len(record), len(t.head.columns))}
 	}
-	cells := make([]string, len(record)) // the reader reuses the memory of the record
-	for i, c := range record {
-		cells[i] = strings.Clone(c)
-		if i >= len(t.head.columns) || t.head.names[i] == "" {
-			if userinput.Trim(c) != "" {
-				return t.bad(line, fmt.Errorf("%q is in column %d, for which the header has no name: add the name, clear the cell, or put quotation marks around the cell that contains a separator", c, i+1))
-			}
-			cells[i] = ""
-		} else if typeName.MatchString(c) && t.head.columns[i] != "" && t.head.columns[i] != colKnown {
-			if slices.Contains([]string{"members", "member_of", "address", colAttribute + "member"}, t.head.columns[i]) {
-				return t.bad(line, fmt.Errorf("%s: Export-Csv has written the type %q instead of the values; join them first: @{n='%[1]s';e={$_.%[1]s -join ';'}}", t.head.names[i], c))
-			}
-			cells[i] = ""
-		}
+	cells, err := t.clean(record)
+	if err != nil {
+		return t.bad(line, err)
 	}
-	if strings.HasPrefix(t.head.columns[0], colAttribute) {
-		return t.entry(cells, line)
+	if t.hasEntries() {
+		e, name, err := t.entry(cells, line)
+		if err != nil {
+			return t.bad(line, err)
+		}
+		return t.in.take(e, name)
 	}
 	row, skip, err := t.flat(cells, line)
 	if err != nil {
@@ -146,6 +154,31 @@ func (t *table) row(record []string, line uint32) bool {
 	return t.in.give(row, nil)
 }
 
+// hasEntries reports whether the rows are entries of a directory.
+func (t *table) hasEntries() bool { return strings.HasPrefix(t.head.columns[0], colAttribute) }
+
+// clean returns a copy of a record without the cells that say nothing.
+func (t *table) clean(record []string) ([]string, error) {
+	cells := make([]string, len(record)) // the reader reuses the memory of the record
+	for i, c := range record {
+		cells[i] = strings.Clone(c)
+		if i >= len(t.head.columns) || t.head.names[i] == "" {
+			if userinput.Trim(c) != "" {
+				return nil, fmt.Errorf("%q is in column %d, for which the header has no name: add the name, clear the "+
+					"cell, or put quotation marks around the cell that contains a separator", c, i+1)
+			}
+			cells[i] = ""
+		} else if typeName.MatchString(c) && t.head.columns[i] != "" && t.head.columns[i] != colKnown {
+			if slices.Contains([]string{"members", "member_of", "address", colAttribute + "member"}, t.head.columns[i]) {
+				return nil, fmt.Errorf("%s: Export-Csv has written the type %q instead of the values; join them "+
+					"first: @{n='%[1]s';e={$_.%[1]s -join ';'}}", t.head.names[i], c)
+			}
+			cells[i] = ""
+		}
+	}
+	return cells, nil
+}
+
 func (t *table) bad(line uint32, err error) bool {
 	t.in.entries++
 	return t.in.give(chat.ImportRow{}, &RowError{line, err})
@@ -154,12 +187,12 @@ func (t *table) bad(line uint32, err error) bool {
 // listColumns are the attributes whose cells can have several values.
 var listColumns = []string{"member", "uniquemember", "memberuid", "mail", "proxyaddresses", "objectclass"}
 
-// entry reads a row as an entry of a directory, because csvde and PowerShell write distinguished names.
-func (t *table) entry(cells []string, line uint32) bool {
-	e := &entry{line: line, partial: true, attributes: t.spare[:0]}
+// entry reads a row as an entry of a directory, because csvde and PowerShell write distinguished names. The entry is
+// valid until the next call.
+func (t *table) entry(cells []string, line uint32) (e *entry, name string, err error) {
+	e = &entry{line: line, partial: true, attributes: t.spare[:0]}
 	e.keepsDisplayName = !t.has(colAttribute + "displayname")
 	defer func() { t.spare = e.attributes }()
-	name := ""
 	for i, c := range cells {
 		if i >= len(t.head.columns) || userinput.Trim(c) == "" {
 			continue
@@ -182,14 +215,14 @@ func (t *table) entry(cells []string, line uint32) bool {
 	if slices.ContainsFunc(e.attributes, func(a attribute) bool {
 		return slices.Contains([]string{"displayname", "givenname", "sn"}, a.name) && lost.MatchString(a.value)
 	}) {
-		return t.bad(line, errLost)
+		return nil, "", errLost
 	}
 	if t.in.o.AddressFrom == nil && !t.has(colAttribute+"msrtcsip-primaryuseraddress") && !t.has(colAttribute+"proxyaddresses") && !t.has(colAttribute+"mail") {
 		for _, upn := range e.all("userprincipalname") {
 			e.attributes = append(e.attributes, attribute{name: "msrtcsip-primaryuseraddress", value: upn})
 		}
 	}
-	return t.in.take(e, name)
+	return e, name, nil
 }
 
 var errLost = errors.New("a name has a question mark inside a word: the letter is lost in the file; Export-Csv keeps it with -Encoding UTF8")
@@ -225,14 +258,26 @@ func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip stri
 			continue
 		}
 		value := userinput.Trim(c)
-		said[column] = value
-		if err := t.cell(&row, column, value); err != nil {
+		if column == "address" || column == "email" {
+			if person, isWrapped := addresslist.Unwrap(value); isWrapped {
+				value, said[colNickname] = person.Address, cmp.Or(said[colNickname], person.Name)
+			}
+		}
+		said[column] = cmp.Or(value, said[column])
+		switch err := t.cell(&row, column, value); {
+		case err != nil && t.unclearState != nil && slices.Contains(stateColumns, column):
+			t.unclearState(line, t.head.names[i], value)
+		case err != nil:
 			return row, "", fmt.Errorf("%s: %w", t.head.names[i], err)
 		}
 	}
 	if row.Kind == bulk.KindUser {
 		if skip, err = t.account(&row, said, cells); skip != "" || err != nil {
 			return row, skip, err
+		}
+		hasNoName := row.DisplayName == "" && row.Name+row.GivenName+row.Surname == ""
+		if hasNoName && said[colNickname] != "" {
+			setField(&row, "display_name", said[colNickname])
 		}
 	} else if row.Name == "" && !t.has("name") && said["display_name"] != "" { // exported groups of Entra
 		row.Name, row.Has = said["display_name"], row.Has|bulk.HasName
@@ -292,14 +337,25 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 	return nil
 }
 
-// status reads the state of an account in the words of Google and Okta.
+// The states of accounts, in the form of plainName: those of Google, Okta and Slack, and of lists of staff.
+var (
+	activeStates = strings.Fields(`active provisioned recovery passwordexpired lockedout passwordreset
+		member fullmember invitedmember admin owner primaryowner workspaceadmin workspaceowner primaryworkspaceowner
+		orgadmin orgowner primaryorgowner enabled current employed aktiv`)
+	inactiveStates = strings.Fields(`suspended deprovisioned deactivated staged archived inactive deleted
+		disabled blocked left leaver former terminated resigned retired offboarded
+		inaktiv deaktiviert gesperrt ausgeschieden`)
+	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
+)
+
+// status reads the state of an account.
 func status(row *chat.ImportRow, value string) error {
-	switch plainName(value) {
-	case "":
+	switch state := plainName(value); {
+	case state == "", state == "bot", slices.Contains(guestStates, state): // account skips bots and guests
 		return nil
-	case "active", "provisioned", "recovery", "passwordexpired", "lockedout", "passwordreset":
+	case slices.Contains(activeStates, state):
 		row.Enabled = true
-	case "suspended", "deprovisioned", "deactivated", "staged", "archived", "inactive", "deleted":
+	case slices.Contains(inactiveStates, state):
 		row.Enabled = false
 	default:
 		on, err := userinput.Bool(value)
@@ -324,13 +380,16 @@ func unitOf(path string) string {
 
 // account finds the SIP address of an account. The table may have it in another column.
 func (t *table) account(row *chat.ImportRow, said map[string]string, cells []string) (skip string, err error) {
-	if strings.EqualFold(said[colUserType], "guest") {
+	switch state := plainName(said[colStatus]); {
+	case strings.EqualFold(said[colUserType], "guest"), slices.Contains(guestStates, state):
 		return "a guest of another organisation", nil
+	case state == "bot":
+		return "a bot", nil
 	}
 	if from := t.in.o.AddressFrom; len(from) > 0 {
 		row.Address = ""
 		for _, name := range from {
-			if i := t.named(name); i >= 0 && i < len(cells) && row.Address == "" {
+			if i := t.head.named(name); i >= 0 && i < len(cells) && row.Address == "" {
 				row.Address = addressInCell(name, cells[i])
 			}
 		}
@@ -339,19 +398,45 @@ func (t *table) account(row *chat.ImportRow, said map[string]string, cells []str
 		}
 		return "", nil
 	}
-	if t.has("address") {
+	if t.has("address") && !t.isStreet(row) {
 		return "", nil
 	}
+	row.Address = ""
 	for _, from := range []struct{ column, as string }{{colProxy, "proxyAddresses"}, {"email", ""}, {colLogin, ""}} {
 		if row.Address != "" || from.column == colLogin && t.has("email") {
 			break
 		}
 		row.Address = addressInCell(from.as, said[from.column])
 	}
+	if row.Address == "" && !t.has("email") && !t.has(colLogin) {
+		row.Address = mailAmongProxies(said[colProxy])
+	}
 	if row.Address == "" {
 		return NoAddress, nil
 	}
 	return "", nil
+}
+
+// isStreet reports whether the column "address" of a row is for a postal address, as in Microsoft's template.
+func (t *table) isStreet(row *chat.ImportRow) bool {
+	if strings.Contains(row.Address, "@") || !slices.ContainsFunc([]string{colProxy, "email", colLogin}, t.has) {
+		return false
+	}
+	if row.Address == "" {
+		return row.ID == ""
+	}
+	hasColumn := func(name string) bool { return t.head.named(name) >= 0 }
+	return strings.Contains(row.Address, " ") || slices.ContainsFunc([]string{"city", "ort", "stadt"}, hasColumn)
+}
+
+// mailAmongProxies returns the primary mail address in a cell of proxy addresses, or one without a type, or "".
+func mailAmongProxies(cell string) string {
+	for _, proxy := range list(nextProxy.ReplaceAllString(cell, ";$1")) {
+		if address := strings.TrimPrefix(proxy, "SMTP:"); !strings.Contains(address, ":") {
+			return userinput.Bare(address)
+		}
+	}
+	return ""
 }
 
 // nextProxy matches the plus sign with which Microsoft 365 joins proxy addresses. An address may contain one too.

@@ -11,8 +11,8 @@ import (
 )
 
 // Columns are the columns of a table. The header names them, in any order and case; a file of accounts needs no
-// "kind". The names that spreadsheets, LDAP, PowerShell, Entra, Google and Okta use for the same fields are accepted
-// too. If a column is missing, the field does not change. An empty cell clears the field, except for kind, id,
+// "kind". The names that spreadsheets, LDAP, PowerShell, Entra, Google, Okta and Slack use for the same fields are
+// accepted too. If a column is missing, the field does not change. An empty cell clears the field, except for kind, id,
 // enabled, remove and password, where it means nothing. The items of a list ("members", "member_of") are separated by
 // semicolons or line ends.
 var Columns = []string{"kind", "address", "name", "unit", "display_name", "email", "description", "given_name", "surname", "company",
@@ -31,6 +31,7 @@ const (
 	colStatus    = "status"     // state of the account, as a word
 	colPath      = "path"       // unit in the form /Sales/Europe
 	colUserType  = "user_type"  // Member or Guest
+	colNickname  = "nickname"   // the display name of somebody who has no other
 	colHash      = "hash"       // hash function of the password
 	colKnown     = "passed"     // known, but not used here
 	colAttribute = "attribute:" // prefix for the name of an entry's attribute
@@ -65,6 +66,9 @@ var synonyms = func() map[string]string {
 			out[n] = column
 		}
 	}
+	for name, column := range vagueSynonyms {
+		out[name] = column
+	}
 	for _, c := range Columns {
 		out[plainName(c)] = c
 	}
@@ -73,6 +77,13 @@ var synonyms = func() map[string]string {
 	}
 	return out
 }()
+
+// vagueSynonyms are those of lists that people make by hand. Any other name of the same column wins over them.
+var vagueSynonyms = map[string]string{
+	"mailaddress": "email", "emailadresse": "email", "mailadresse": "email", "workemail": "email", "emails": "email",
+	"mailaddresses": "email", "adresse": "address", "anzeigename": "display_name",
+	"vorname": "given_name", "first": "given_name", "nachname": "surname", "last": "surname", "aktiv": "enabled",
+}
 
 var aside = regexp.MustCompile(`\[([^\]]*)\]|\([^)]*\)`)
 
@@ -112,36 +123,60 @@ func ours(name string) bool {
 	return slices.Contains(Columns, name) || aliases[name] != ""
 }
 
+// certainty is higher for a name that more surely means its column.
+func certainty(name string) int {
+	switch {
+	case ours(name):
+		return 2
+	case vagueSynonyms[plainName(name)] != "", strings.Contains(name, "(") && !strings.Contains(name, "["):
+		return 0 // "Email (manager)"
+	}
+	return 1
+}
+
 // header is the header row of a table.
 type header struct {
 	names   []string // as in the file
 	columns []string // the columns that they mean; "" for ignored ones
 	passed  []string
+	doubt   error // the first name that is repeated or seems misspelled; its column is ignored
+}
+
+// named returns the index of the column with this name in the file, or -1.
+func (h *header) named(name string) int {
+	return slices.IndexFunc(h.names, func(n string) bool { return plainName(n) == plainName(name) })
 }
 
 // newHeader reads the names of the columns.
-func newHeader(cells []string) (*header, error) {
+func newHeader(cells []string) *header {
 	h := &header{}
 	for _, c := range cells {
-		name := userinput.Trim(strings.Clone(c))
+		h.names = append(h.names, userinput.Trim(strings.Clone(c)))
+	}
+	isFromSlack := h.named("username") >= 0 && h.named("fullname") >= 0
+	for _, name := range h.names {
 		column := columnOf(name)
+		if isFromSlack && plainName(name) == "displayname" {
+			column = colNickname
+		}
 		if i := slices.Index(h.columns, column); i >= 0 && column != "" && column != colKnown {
-			if ours(name) && ours(h.names[i]) {
-				return nil, fmt.Errorf("the CSV has the column %q twice; remove one of the two", column)
+			if ours(name) && ours(h.names[i]) && h.doubt == nil {
+				h.doubt = fmt.Errorf("the CSV has the column %q twice; remove one of the two", column)
 			}
-			if ours(name) { // a documented name wins over a similar one
+			if certainty(name) > certainty(h.names[i]) {
 				h.columns[i] = colKnown
 			} else {
 				column = colKnown
 			}
 		}
 		if column == "" && name != "" {
-			if near := nearColumn(name); near != "" {
-				return nil, fmt.Errorf("unknown column %q; did you mean %s? Known columns: %s", name, near, strings.Join(Columns, ", "))
+			if near := nearColumn(name); near != "" && h.doubt == nil {
+				h.doubt = fmt.Errorf("unknown column %q; did you mean %s? Known columns: %s",
+					name, near, strings.Join(Columns, ", "))
 			}
 			h.passed = append(h.passed, name)
 		}
-		h.names, h.columns = append(h.names, name), append(h.columns, column)
+		h.columns = append(h.columns, column)
 	}
 	if slices.Contains(h.columns, colDN) {
 		for i, name := range h.names {
@@ -149,7 +184,7 @@ func newHeader(cells []string) (*header, error) {
 		}
 		h.passed = nil
 	}
-	return h, nil
+	return h
 }
 
 // nearColumn returns the documented column that a misspelled name probably means, or "".

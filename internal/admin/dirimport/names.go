@@ -31,7 +31,7 @@ func (e *entry) commonName() string {
 }
 
 // NoAddress is the reason for ignoring an account that may have its address in another attribute.
-const NoAddress = "an account without a SIP address"
+const NoAddress = "an account without an address"
 
 // addresses returns the SIP addresses from the first of these attributes that has any, and that attribute. The best
 // address is first, in whatever order the directory has them.

@@ -1,0 +1,2 @@
+// Package mail tests the mails of a pool of real processes to its users.
+package mail
