@@ -469,8 +469,8 @@ func directory() []Verb {
 			Long: "A queued invitation waits for the mail server for up to 7 days. `parley pool jobs` shows the\n" +
 				"server's last answer at the job mail. `parley user sign-out` withdraws the invitation.",
 			Method: http.MethodGet, Path: "/invitations", Right: roles.UserRead,
-			Options: query(Option{Name: "status", Value: "STATUS", Values: []string{"queued", "sent", "failed"},
-				Help: "only invitations that are queued, sent or failed"}),
+			Options: []Option{{Name: "status", Value: "STATUS", Values: []string{"queued", "sent", "failed"},
+				Query: true, Help: "only invitations that are queued, sent or failed"}, resultSize, skip},
 			Columns: []Column{{"USER", "user"}, {"MAIL", "mail_to"}, {"STATUS", "status"}, {"SINCE", "since"},
 				{"WHY", "detail"}}},
 		Verb{Words: "user duplicates", Short: "Show accounts that may belong to one person",
