@@ -283,7 +283,7 @@ func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) 
 	switch {
 	case !ok:
 		c.refuse(m, 403, "Forbidden", "unknown_user", c.front.diagnostics(4005, "User is unknown"))
-	case !st.Enabled(user):
+	case !st.Enabled(user) || st.IsGuest(user):
 		c.refuse(m, 403, "Forbidden", "not_enabled", c.front.diagnostics(4006, "User is not enabled for persistent chat"))
 	default:
 		closed := st.CheckOpen(user)

@@ -27,13 +27,16 @@ type window struct {
 
 // windowAt returns the window of a room at an address, or at the room's GUID if that address is "" or cannot be sent.
 func (c *client) windowAt(m *flow.Message, room *chat.Room, address string) window {
+	st, title := c.front.backend.State(), room.Info.Name
+	if len(st.GuestsIn(room.ID)) > 0 {
+		title += " (with guests)"
+	}
 	if !plainURI([]byte(address)) {
-		st := c.front.backend.State()
 		if address = c.front.chatURI(st); room.ID != "" {
 			address = chat.RoomAddress(st.Domain(), room.ID)
 		}
 	}
-	return window{address: address, from: `"` + quoteText(room.Info.Name) + `" <` + address + ">",
+	return window{address: address, from: `"` + quoteText(title) + `" <` + address + ">",
 		capacity: display.CapacityOf(string(m.Get(flow.UserAgent)), address, true, c.byDatagrams(m))}
 }
 

@@ -43,7 +43,7 @@ func (p *Proof) UseFormat06() {
 
 // needsVerifier07 reports whether a case has a field that verifiers of version 0.6 do not know.
 func (c *Case) needsVerifier07() bool {
-	hasLists := len(c.OmittedKinds)+len(c.SealedPurges)+len(c.Mentioned) > 0
+	hasLists := len(c.OmittedKinds)+len(c.SealedPurges)+len(c.Mentioned)+len(c.Guests) > 0
 	return hasLists || c.Culling != nil || c.Page == page.Format5
 }
 

@@ -48,6 +48,7 @@ import (
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/review"
 	"parley/internal/export/culling"
+	"parley/internal/export/guestlist"
 	"parley/internal/export/mentioned"
 	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
@@ -181,6 +182,8 @@ type Case struct {
 	SealedPurges []event.Offset `json:"sealed_purges,omitempty"`
 	// Mentioned names the people whom the texts of the case mention. Only the pool's signature vouches for it.
 	Mentioned []mentioned.Name `json:"mentioned,omitempty"`
+	// Guests names the guests who have written, or could read, the messages of the case.
+	Guests []guestlist.Guest `json:"guests,omitempty"`
 
 	Custodians
 }

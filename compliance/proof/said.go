@@ -16,6 +16,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/internal/export/culling"
+	"parley/internal/export/guestlist"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
@@ -184,7 +185,11 @@ var errFound = errors.New("there is a finding")
 // comparison follows the events through the deliveries.
 type comparison struct {
 	*verifier
-	scene  *contents.Scene
+	scene *contents.Scene
+
+	guests        *guestlist.List // nil until it is needed
+	hasWrongGuest bool
+
 	names  namings
 	texts  *texts
 	count  *counter
@@ -357,6 +362,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		c.addSealed(e)
 	} else {
 		c.count.event(e, wanted, &c.files.Selection, c.scene)
+	}
+	if wanted {
+		c.checkGuestAuthor(e)
 	}
 	known, lost, err := c.open(e, d, wanted)
 	if err != nil {

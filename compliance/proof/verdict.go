@@ -237,6 +237,7 @@ func (r *Report) vouchedFacts() (out sentences) {
 	}
 	out.addIf(c.WithRooms, "Which messages these people received. They need not have seen them.")
 	out.addIf(len(c.Mentioned) > 0, "The names of the people whom messages mention.")
+	out.addIf(len(c.Guests) > 0, "Which guests could read the messages.")
 	out.addIf(len(c.Groups) > 0, "Who was in the selected groups at the export. Former members are not included.")
 	out.addIf(len(c.Authors) > 0 || len(c.During) > 0 || r.Said.Adapter == contents.RSMF,
 		"Which addresses belong to one person.")

@@ -950,6 +950,9 @@ type SideChange = walls.SideChange
 // WallCensus says who and what is on the sides of a wall.
 type WallCensus = walls.WallCensus
 
+// AllGuests is GuestGroup as a principal.
+const AllGuests = state.AllGuests
+
 // Approval is a request that has not ended. It may have expired. Its plan is only in the log.
 type Approval = state.Approval
 
@@ -1349,6 +1352,11 @@ func (s *State) CheckFormat(e event.Event) error {
 	return s.state.CheckFormat(e)
 }
 
+// CheckGuestDate refuses a guest whose end date has come. A job disables the account a moment later.
+func (s *State) CheckGuestDate(user event.Principal, now event.Time) error {
+	return s.state.CheckGuestDate(user, now)
+}
+
 // CheckImport checks the rows of an import of any size as the command would. It returns nil or a *Refusal with all
 // invalid rows. A file with more than MaxImportRows is imported in parts: when it was checked as a whole, a part fails
 // only if the directory changes meanwhile.
@@ -1370,6 +1378,7 @@ func (s *State) CheckTokenIssuer(in *SignedIn) error {
 
 // CheckWithoutProvider refuses an account's password, a directory's password, a Kerberos ticket or a password link, if
 // oidc.only does not allow it for a type of client. Only declared bots keep their passwords, and not in a browser.
+// Guests, whom the provider does not know, keep theirs in a browser.
 func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) error {
 	return s.state.CheckWithoutProvider(user, door)
 }
@@ -1541,6 +1550,16 @@ func (s *State) Factors(user event.Principal) []Factor {
 	return s.state.Factors(user)
 }
 
+// Guests returns the addresses of all guests, sorted.
+func (s *State) Guests() []event.Principal {
+	return s.state.Guests()
+}
+
+// GuestsIn returns the guests who can read a room, sorted.
+func (s *State) GuestsIn(room event.RoomID) (guests []event.Principal) {
+	return s.state.GuestsIn(room)
+}
+
 // HasFactor reports whether a user has enrolled a second factor, or has a single sign-on that reported one.
 // A lapsed sign-in counts, because it may only be dormant.
 func (s *State) HasFactor(user event.Principal) bool {
@@ -1625,6 +1644,11 @@ func (s *State) HasDirectoryPicture(user event.Principal) bool {
 	return s.state.HasDirectoryPicture(user)
 }
 
+// HasGuests reports whether the pool has, or has ever had, a guest.
+func (s *State) HasGuests() bool {
+	return s.state.HasGuests()
+}
+
 // Hash returns the SHA-256 over all rows in key order, each key and value preceded by its length. It is equal on all
 // nodes at the same offset. It reads the whole state.
 func (s *State) Hash() [32]byte {
@@ -1694,6 +1718,16 @@ func (s *State) IsCustodian(h *holds.Hold, user event.Principal) bool {
 	return s.state.IsCustodian(h, user)
 }
 
+// IsGuest reports whether an account is that of a guest, even if the guest's access has ended.
+func (s *State) IsGuest(user event.Principal) bool {
+	return s.state.IsGuest(user)
+}
+
+// IsGuestRoom reports whether a room or direct conversation is in a guest category.
+func (s *State) IsGuestRoom(room event.RoomID) bool {
+	return s.state.IsGuestRoom(room)
+}
+
 // IsPinned reports whether the message with this first version is pinned.
 func (s *State) IsPinned(room event.RoomID, id uint64) bool {
 	return s.state.IsPinned(room, id)
@@ -1730,9 +1764,20 @@ func (s *State) IsDeclaredBot(user event.Principal) bool {
 	return s.state.IsDeclaredBot(user)
 }
 
+// KnownToGuest returns a test for the people who share a room with a guest. Direct conversations do not count.
+func (s *State) KnownToGuest(guest event.Principal) func(event.Principal) bool {
+	return s.state.KnownToGuest(guest)
+}
+
 // LacksFactor reports whether a browser has signed in without the second factor that its user has enrolled.
 func (s *State) LacksFactor(in *SignedIn) bool {
 	return s.state.LacksFactor(in)
+}
+
+// LacksSharedRoom reports whether a room is a direct conversation of a guest category in which nobody may write any
+// more, because it has no guest, or a guest who no longer shares a room with each of the others (rule G4).
+func (s *State) LacksSharedRoom(r *Room) bool {
+	return s.state.LacksSharedRoom(r)
 }
 
 // Limits returns the configuration that applies to the pool.
@@ -1811,6 +1856,12 @@ func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
 // NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
 func (s *State) NeedsFactor(user event.Principal) bool {
 	return s.state.NeedsFactor(user)
+}
+
+// NeedsFactorToChat reports whether everybody needs a second factor, or the user is a guest of a pool that admits its
+// own people only through single sign-on.
+func (s *State) NeedsFactorToChat(user event.Principal) bool {
+	return s.state.NeedsFactorToChat(user)
 }
 
 // PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.
@@ -2002,6 +2053,12 @@ func (s *State) Rooms() iter.Seq[Room] {
 // RoomsOf returns the rooms that a user sees and has one of these roles in, directly or through groups, by id.
 func (s *State) RoomsOf(by event.Principal, role event.Role) iter.Seq[Room] {
 	return s.state.RoomsOf(by, role)
+}
+
+// RoomsOfGuest returns the rooms and direct conversations that a guest is a member of, whether or not the account is
+// enabled.
+func (s *State) RoomsOfGuest(guest event.Principal) iter.Seq[*Room] {
+	return s.state.RoomsOfGuest(guest)
 }
 
 // Roster returns the users with a session in a room, by URI.

@@ -3,11 +3,13 @@ package chat
 import (
 	"errors"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/rules/content"
+	"parley/projections/chat/internal/rules/guests"
 	"parley/projections/chat/internal/rules/walls"
 	"parley/projections/chat/internal/state"
 )
@@ -82,6 +84,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if err := checkAdmitted(s, &r); err != nil {
 		return Decision{}, err
 	}
+	if err := checkGuestCommand(s, &r, env.At); err != nil {
+		return Decision{}, err
+	}
 	d := decider{&rules.Decider{State: s, Env: env, Origin: r.Origin}}
 	if err := accounts.Decider(d).SparesAdmins(r.Command); err != nil {
 		return Decision{}, err
@@ -93,6 +98,11 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if d.Complete {
 		return accounts.Decider(d).WithReason(out)
 	}
+	if _, checked := r.Command.(*chatcmd.AdmitGuest); !checked {
+		if out, err = guests.Decider(d).WithGuests(out); err != nil {
+			return out, err
+		}
+	}
 	if out, err = accounts.Decider(d).WithEndings(out); err != nil {
 		return out, err
 	}
@@ -100,6 +110,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 		return Decision{}, err
 	}
 	if out, err = walls.Decider(d).WithWalls(out, r.Command); err != nil {
+		return out, err
+	}
+	if out, err = guests.Decider(d).WithEndedGuests(out); err != nil {
 		return out, err
 	}
 	if in, ok := r.Command.(*SignIn); ok && in.Groups.Present { // what would need an approval is left waiting

@@ -45,7 +45,12 @@ type Right struct {
 	Users bool         // users may give it; their rights in the room or category decide
 	Admin roles.Action // what an administrator must be allowed to do; roles.ActAsUser and roles.PoolItself allow no administrator
 	rule  string       // the rule that a user breaks who may not give it
+
+	guests bool // guests may give it too
 }
+
+// anyUser admits guests too. Neither the result nor a refusal of such a command may reveal other people or rooms.
+func anyUser(a roles.Action) Right { return Right{Users: true, Admin: a, rule: RuleRole, guests: true} }
 
 func users(a roles.Action) Right                 { return Right{Users: true, Admin: a, rule: RuleRole} }
 func admins(a roles.Action) Right                { return adminsBy(RuleRole, a) }

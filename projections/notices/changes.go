@@ -42,6 +42,7 @@ func (b *builder) changes(batch []event.Envelope) {
 			b.rightsIn(last, looked, b.after, ev.User)
 		}
 	}
+	b.guestsChanged(batch, changed)
 	if MayFreeze(batch) {
 		for r := range b.after.Rooms() {
 			if r.Participants > 0 && b.before.Frozen(r.ID) != b.after.Frozen(r.ID) {
@@ -71,10 +72,34 @@ func MayFreeze(batch []event.Envelope) bool {
 func (b *builder) roomChanged(e *event.Envelope, room event.RoomID) {
 	now, there := b.after.Room(room)
 	was, known := b.before.Room(room)
-	if !there || !known || now.Info == was.Info || now.Info.Disabled {
+	if !there || !known || now.Info.Disabled || now.Info == was.Info && !b.differsForGuests(&was, &now) {
 		return
 	}
 	b.tell(e, Notice{Room: room, News: &RoomChanged{}})
+}
+
+// differsForGuests reports whether other guests can read a room, or a conversation with a guest has ended or resumed.
+func (b *builder) differsForGuests(was, now *chat.Room) bool {
+	return !slices.Equal(b.before.GuestsIn(was.ID), b.after.GuestsIn(now.ID)) ||
+		b.before.LacksSharedRoom(was) != b.after.LacksSharedRoom(now)
+}
+
+// guestsChanged tells of the rooms that differ for guests because of a change elsewhere.
+func (b *builder) guestsChanged(batch []event.Envelope, changed map[event.RoomID]bool) {
+	changesAccess := func(e event.Envelope) bool { return e.Kind().Traits().ChangesAccess == event.Yes }
+	if !b.after.HasGuests() || !slices.ContainsFunc(batch, changesAccess) {
+		return
+	}
+	for _, st := range []*chat.State{b.before, b.after} {
+		for _, guest := range st.Guests() {
+			for r := range st.RoomsOfGuest(guest) {
+				if !changed[r.ID] {
+					changed[r.ID] = true
+					b.roomChanged(&batch[len(batch)-1], r.ID)
+				}
+			}
+		}
+	}
 }
 
 // inUse tells the properties of the rooms for which test returns true and in which somebody is, each once in a run.

@@ -17,7 +17,7 @@ import (
 // displayName is how a user is shown, empty if only the address is known.
 func displayName(st *chat.State, p event.Principal) string {
 	if u := st.Directory().User(p); u != nil {
-		return u.Info.DisplayName
+		return display.Marked(st, p, u.Info.DisplayName)
 	}
 	return ""
 }
@@ -92,7 +92,7 @@ func block(st *chat.State, r *chat.Room) xccos.ChanIB {
 	}
 	cat, _ := st.Category(r.Info.Category)
 	addIn, _ := st.AddIn(event.AddInID(r.Info.AddIn))
-	return xccos.ChanIB{URI: chat.RoomURI(st.Domain(), r.ID), Name: r.Info.Name, Description: r.Info.Description,
+	return xccos.ChanIB{URI: chat.RoomURI(st.Domain(), r.ID), Name: r.Info.Name, Description: display.Description(st, r),
 		Parent: categoryURI(st.Domain(), r.Info.Category), Behavior: behavior,
 		AddIn: r.Info.AddIn, AddInName: addIn.Info.Name, AddInURL: addIn.Info.URL,
 		Info: []xccos.Prop{{ID: xccos.InfoUsers, Value: strconv.Itoa(r.Participants)},
@@ -201,12 +201,12 @@ func Associations(st *chat.State, user event.Principal, a *xccos.Association) *x
 		if r.Info.Disabled {
 			continue
 		}
-		size += 300 + len(r.Info.Name) + len(r.Info.Description)
+		size += 300 + len(r.Info.Name) + len(display.Description(st, &r))
 		if len(data.Chans) == int(limit) || size > listBytes {
 			break
 		}
 		data.Chans = append(data.Chans, xccos.ChanIB{URI: chat.RoomURI(st.Domain(), r.ID), Name: r.Info.Name,
-			Description: r.Info.Description, Parent: categoryURI(st.Domain(), r.Info.Category)})
+			Description: display.Description(st, &r), Parent: categoryURI(st.Domain(), r.Info.Category)})
 	}
 	return data
 }

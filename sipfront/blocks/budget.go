@@ -66,6 +66,7 @@ func SurelyFit(st *chat.State, room event.RoomID, list []history.Message) bool {
 			return false
 		}
 		author, name := st.Author(m.By, m.At)
+		name = display.Marked(st, author, name)
 		sent += perRecord + perAnnotation + len(uri)
 		sent += maxGrowth * (len(author) + len(name) + len(m.Title) + len(m.Text) + len(m.RTF))
 	}

@@ -167,7 +167,8 @@ func Principal(st *chat.State, p event.Principal) xccos.UIB {
 	}
 	u := xccos.UIB{URI: string(p), Type: typeUser}
 	if a := d.User(p); a != nil {
-		u.Name, u.Display, u.Email, u.Company = a.Info.DisplayName, a.Info.DisplayName, a.Info.Email, a.Info.Company
+		name := displayName(st, p)
+		u.Name, u.Display, u.Email, u.Company = name, name, a.Info.Email, a.Info.Company
 		u.Disabled = strconv.FormatBool(!a.Info.Active())
 	}
 	return u

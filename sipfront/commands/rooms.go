@@ -10,6 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/blocks"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
 
@@ -79,7 +80,7 @@ func (d *Desk) modify(k *Call) {
 		info.Name = strings.Clone(c.Name)
 	}
 	if c.Description != "" || c.ClearDescription {
-		info.Description = strings.Clone(c.Description)
+		info.Description = strings.Clone(display.StoredDescription(c.Description))
 	}
 	if c.ClearAddIn {
 		info.AddIn = ""

@@ -721,6 +721,8 @@ components:
           type: string
         bot:
           type: boolean
+        guest:
+          type: boolean
         name:
           type: string
         picture:
@@ -786,6 +788,8 @@ components:
         address:
           type: string
         bot:
+          type: boolean
+        guest:
           type: boolean
         manager:
           type: boolean
@@ -1048,6 +1052,9 @@ components:
           type: string
         file_upload:
           type: boolean
+        guests:
+          description: guests can be members of its rooms, which are all secret
+          type: boolean
         id:
           type: string
         invitations:
@@ -1098,6 +1105,9 @@ components:
           description: 'maximum total size of the files of its rooms, such as 500 MB or 10GB; 0: no limit'
           type: string
         file_upload:
+          type: boolean
+        guests:
+          description: guests can be members of its rooms, which must all be secret
           type: boolean
         invitations:
           type: boolean
@@ -3301,12 +3311,23 @@ components:
           items:
             type: string
           type: array
+        guest:
+          description: the people are guests, who know only their rooms and the people in them
+          type: boolean
         list:
           description: mail addresses with optional names, as from a mail program or a spreadsheet
           type: string
         no_mail:
           description: return the links instead of sending them
           type: boolean
+        rooms:
+          description: 'for guests: names or GUIDs of rooms in guest categories'
+          items:
+            type: string
+          type: array
+        until:
+          description: 'for guests: the time at which their access ends'
+          type: string
         without_password:
           description: 'instead of a list: the people who cannot sign in yet'
           type: boolean
@@ -4245,6 +4266,9 @@ components:
           items:
             type: string
           type: array
+        guests:
+          description: they are guests, who get no directory; only rooms with messages count
+          type: boolean
         rooms:
           description: that at least one of them could enter and read
           type: integer
@@ -5067,6 +5091,9 @@ components:
         file_quota:
           description: 'maximum total size of its files; empty: no limit'
           type: string
+        for_guests:
+          description: it is in a guest category
+          type: boolean
         frozen:
           description: 'it has had both sides of a barrier: closed to both, and read-only'
           type: boolean
@@ -6238,6 +6265,9 @@ components:
         groups_waiting:
           description: to be accepted
           type: boolean
+        guest_until:
+          description: it is a guest's account, whose access ends at this time
+          type: string
         id:
           description: stays when the address changes; that of the directory, if the account is from one
           type: string
@@ -6309,6 +6339,9 @@ components:
         enable_persistent_chat:
           type: boolean
         given_name:
+          type: string
+        guest_until:
+          description: 'only for a guest: the time at which the access ends'
           type: string
         name:
           type: string
@@ -14911,6 +14944,11 @@ paths:
         - description: only users who may use persistent chat, or only those who may not
           in: query
           name: enabled
+          schema:
+            type: boolean
+        - description: only guests, or only the others
+          in: query
+          name: guests
           schema:
             type: boolean
         - description: return principals as objects with details, not as strings

@@ -95,6 +95,9 @@ func (f *Front) checkAndEnter(c *call, door event.Door, credential string) error
 	if err != nil {
 		return err
 	}
+	if err := c.checkGuestRoute(); err != nil {
+		return err
+	}
 	if err := c.checkFactorPolicy(); err != nil {
 		return err
 	}

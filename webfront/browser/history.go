@@ -149,6 +149,9 @@ func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) Mess
 		Traits: m.Traits, Spans: f.spansOf(st, room, m)}
 	if m.Importer != "" {
 		p := view.PersonOf(st, m.Importer)
+		if st.IsGuestRoom(room) { // its guests do not know the administrators
+			p = Person{Name: st.Domain()}
+		}
 		out.Importer = &p
 	}
 	return out

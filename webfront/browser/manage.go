@@ -17,13 +17,15 @@ type Place struct {
 	ID          event.CategoryID `json:"id"`
 	Name        string           `json:"name"`
 	Description string           `json:"description,omitempty"`
+
+	Guests bool `json:"guests,omitempty"` // it is a guest category, whose rooms are secret
 }
 
 // categories lists where the user may create rooms.
 func (c *call) categories() error {
 	out := []Place{}
 	for g := range c.front.cfg.Pool.State().Creatable(c.ticket.User) {
-		out = append(out, Place{g.ID, g.Info.Name, g.Info.Description})
+		out = append(out, Place{g.ID, g.Info.Name, g.Info.Description, g.Info.Guests})
 	}
 	slices.SortFunc(out, func(a, b Place) int { return strings.Compare(event.FoldName(a.Name), event.FoldName(b.Name)) })
 	return answer.JSON(c.w, http.StatusOK, out)
@@ -109,6 +111,7 @@ func (c *call) changeRoom() error {
 	}
 	if change, ok := cmd.(*chat.ChangeRoom); ok {
 		change.Access = apart.Sparing(st, r.ID, change.Access)
+		change.SharesHistory = c.r.URL.Query().Get("share_history") == "true"
 	}
 	if _, err := c.do(cmd, event.CommandID{}); err != nil {
 		return err

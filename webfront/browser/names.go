@@ -100,11 +100,14 @@ func (c *call) previewMentions(st *chat.State, room *chat.Room, text string) men
 		preview.Unclear = chat.AsRefusal(err).Text
 		return preview
 	}
-	all, listable := st.Spans(stored, c.in.User, st.Offset()), apart.Listable(st, c.in.User, room.ID)
+	parse := func(text string) []spans.Span {
+		return apart.SpansInRoom(st, room.ID, text, c.in.User, st.At(), st.Spans(text, c.in.User, st.Offset()))
+	}
+	all, listable := parse(stored), apart.Listable(st, c.in.User, room.ID)
 	// The names beyond the limit are left as text, in which they are found again.
 	preview.TooMany = len(spans.Mentioned(all))+len(spans.Groups(all)) == spans.MaxMentions
 	preview.TooMany = preview.TooMany && slices.ContainsFunc(all, func(span spans.Span) bool {
-		return span.Type == spans.Text && len(spans.Mentioned(st.Spans(span.Text, c.in.User, st.Offset()))) > 0
+		return span.Type == spans.Text && len(spans.Mentioned(parse(span.Text))) > 0
 	})
 	for _, user := range spans.Mentioned(all) {
 		if listable(user) {

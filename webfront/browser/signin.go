@@ -43,7 +43,8 @@ func (f *Front) signInRoutes(mux *routes) {
 	} {
 		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
 			var err error
-			if path != "/session/factor" { // which also finishes a single sign-on
+			forGuests := (path == "/session" || path == "/session/link") && f.cfg.Pool.State().HasGuests()
+			if path != "/session/factor" && !forGuests { // a factor also finishes a single sign-on
 				err = f.auth.CheckWithoutProvider(r, "", event.DoorPage)
 			}
 			if err == nil {
@@ -87,7 +88,7 @@ func (f *Front) thenAnswerMe(
 
 func (f *Front) answerMe(w http.ResponseWriter, user event.Principal) error {
 	st := f.cfg.Pool.State()
-	mustEnrol := st.EverybodyNeedsFactor() && len(st.Factors(user)) == 0 // whoever has a factor has just shown it
+	mustEnrol := st.NeedsFactorToChat(user) && len(st.Factors(user)) == 0 // whoever has a factor has just shown it
 	return answer.JSON(w, http.StatusOK, signedInAs(st, user, mustEnrol))
 }
 
@@ -115,6 +116,8 @@ type Offer struct {
 	Said     string `json:"said,omitempty"` // why the last sign-in through the provider failed
 	// ProviderOnly says that there is no other way to sign in.
 	ProviderOnly bool `json:"provider_only,omitempty"`
+	// Guests says that guests sign in with a password despite ProviderOnly.
+	Guests bool `json:"guests,omitempty"`
 	// PublicURL is the address of the page for everybody. A sign-in through the provider begins and ends there.
 	PublicURL string      `json:"public_url,omitempty"`
 	Pools     []OtherPool `json:"other_pools,omitempty"`
@@ -152,7 +155,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		o.Provider = f.cfg.Provider.Name()
 	}
 	if st.SingleSignOnOnly() {
-		o.ProviderOnly, o.Kerberos = true, false
+		o.ProviderOnly, o.Kerberos, o.Guests = true, false, st.HasGuests()
 	}
 	c := &call{front: f, w: w, r: r}
 	switch err := f.authenticate(c, signin.CookieOf(r)); {

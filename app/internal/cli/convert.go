@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/exportfile"
 	"parley/app/internal/importer/lync"
@@ -42,6 +43,7 @@ func (a *app) dataConvertCmd() *cobra.Command {
 	addresses := fs.String("addresses", "", "for slack and lyncxml: a `FILE` that has on each line a user of SOURCE, a comma, and the address or id in the pool")
 	teams := fs.StringArray("team", nil, "for slack: the team `ID` of the workspace, whose users are full members; "+
 		"for Enterprise Grid, WORKSPACE=ID for each workspace")
+	guestsUntil := fs.String("guests-until", "", "for slack: give its guests guest accounts, which end on this `DATE`")
 	a.Must(cmd.RegisterFlagCompletionFunc("from", cobra.FixedCompletions(systems, cobra.ShellCompDirectiveNoFileComp)))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.From = strings.ToLower(o.From)
@@ -54,11 +56,19 @@ func (a *app) dataConvertCmd() *cobra.Command {
 			return shell.Usagef("%s: --addresses is only for --from slack and lyncxml; the database has the ids of the directory", cmd.CommandPath())
 		case len(*teams) > 0 && o.From != "slack":
 			return shell.Usagef("%s: --team is only for --from slack", cmd.CommandPath())
+		case *guestsUntil != "" && o.From != "slack":
+			return shell.Usagef("%s: --guests-until is only for --from slack", cmd.CommandPath())
 		case o.Domain == "" || o.Out == "":
 			return shell.Usagef("%s: give --domain with the domain of the pool, and --out with the file to write", cmd.CommandPath())
 		}
 		if err := convert.CheckDomain(o.Domain); err != nil {
 			return shell.Usagef("%s: --domain %w", cmd.CommandPath(), err)
+		}
+		if *guestsUntil != "" {
+			var err error
+			if o.GuestsUntil, err = verbs.ParseEnd(*guestsUntil); err != nil {
+				return shell.Usagef("%s: --guests-until %w", cmd.CommandPath(), err)
+			}
 		}
 		if o.Path, o.Stdout = args[0], a.Stdout; !shell.Terminal(a.Stdout) { // a file keeps its bytes
 			o.Stdout = shell.Unguarded(a.Stdout)

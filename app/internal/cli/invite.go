@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/cli/verbs"
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
@@ -51,6 +52,9 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 			if len(args) == 1 && !strings.Contains(args[0], "@") && filepath.Ext(args[0]) != "" {
 				u.Warn(fmt.Sprintf("to read a file, write --file %s", args[0]))
 			}
+			if err := u.checkGuestOptions(); err != nil {
+				return err
+			}
 			return shell.Failed("user invite", u.run(cmd.Context(), args))
 		},
 	}
@@ -59,10 +63,26 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 	flags.StringVar(&u.encoding, "encoding", "", encodingHelp)
 	flags.BoolVar(&u.body.WithoutPassword, "without-password", false, "invite everybody who cannot sign in yet and has "+
 		"no invitation, as after an import, but no bots, guests or accounts with roles")
+	flags.BoolVar(&u.body.Guest, "guest", false, "invite guests, who know only their rooms and the people in them")
+	flags.StringArrayVar(&u.body.Rooms, "room", nil, "for guests: a `ROOM` of a guest category; can be repeated")
+	flags.StringVar(&u.body.Until, "until", "", "for guests: the last `DATE` of their access (UTC), or a time")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
 	flags.BoolVar(&u.changes.Force, "force", false, "invite people of other domains without a question")
 	return cmd
+}
+
+// checkGuestOptions also gives the end date the form of the API.
+func (u *userInvite) checkGuestOptions() (err error) {
+	if u.body.Guest != (len(u.body.Rooms) > 0) || u.body.Guest != (u.body.Until != "") {
+		return shell.Usagef("user invite: give --guest, --room ROOM and --until DATE together")
+	}
+	if u.body.Guest {
+		if u.body.Until, err = verbs.ParseEnd(u.body.Until); err != nil {
+			return shell.Usagef("user invite: --until %w", err)
+		}
+	}
+	return nil
 }
 
 func (u *userInvite) readList(args []string) (string, error) {
@@ -109,6 +129,10 @@ func (u *userInvite) run(ctx context.Context, args []string) (err error) {
 }
 
 func describeOutside(o adminapi.OutsideDomain) string {
+	if o.Guests {
+		return fmt.Sprintf("the guests of %s could read all earlier messages and files of %s",
+			o.Domain, adminapi.Examples(o.Examples, o.Rooms))
+	}
 	text := fmt.Sprintf("%s is another domain. Its invited people could read the directory of users and %s",
 		o.Domain, plain.Count(o.Rooms, "room"))
 	if len(o.Examples) > 0 {

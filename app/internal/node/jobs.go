@@ -56,6 +56,8 @@ func (n *Node) startupJobs() []jobs.Job {
 			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.KeepFormat)},
 		{Name: "wall-crossings", Does: "ends wall crossings whose time is over",
 			Every: twiceASecond, LeaderOnly: true, Confidential: true, Run: agent.WhileDeciding(agent.EndCrossings)},
+		{Name: "guests", Does: "disables guests at their end date",
+			Every: time.Second, LeaderOnly: true, Run: agent.WhileDeciding(agent.EndGuests)},
 	}
 	if n.provider != nil {
 		table = append(table, n.provider.Job(4*time.Second))

@@ -49,7 +49,7 @@ var waysToAnAccount = []wayToAnAccount{
 		}},
 	{"data import", "webfront/transfer/internal/importer/", true, duplicateWarning, (*accessPool).importAccount},
 	{"directory sync", "app/internal/importer/dirsync/", true, duplicateWarning, (*accessPool).syncAccount},
-	{"user invite", "webfront/admin/internal/invite/plan.go", false, `"user":"sip:known`,
+	{"user invite", "webfront/admin/internal/invite/plan.go projections/chat/guests.go", false, `"user":"sip:known`,
 		func(p *accessPool, _, mail string) string {
 			return p.administer("POST", "/invitations", `{"list":%q}`, mail)
 		}},

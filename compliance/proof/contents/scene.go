@@ -75,6 +75,9 @@ func (s *Scene) Follow(e *event.Head) {
 	}
 }
 
+// IsGuest reports whether the account with an address is that of a guest.
+func (s *Scene) IsGuest(user event.Principal) bool { return s.people[user].GuestUntil != 0 }
+
 // Name takes the name of a room from an event that is not followed, because it is later. Archives do not have this name.
 func (s *Scene) Name(e *event.Head) {
 	switch v := e.Event.(type) {

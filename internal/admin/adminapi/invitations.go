@@ -9,6 +9,10 @@ type Invite struct {
 	NoMail  bool     `json:"no_mail,omitempty" doc:"return the links instead of sending them"`
 
 	WithoutPassword bool `json:"without_password,omitempty" doc:"instead of a list: the people who cannot sign in yet"`
+
+	Guest bool     `json:"guest,omitempty" doc:"the people are guests, who know only their rooms and the people in them"`
+	Rooms []string `json:"rooms,omitempty" doc:"for guests: names or GUIDs of rooms in guest categories"`
+	Until string   `json:"until,omitempty" doc:"for guests: the time at which their access ends"`
 }
 
 // Invitations is the answer to POST /invitations.
@@ -72,6 +76,8 @@ type OutsideDomain struct {
 	Domain   string   `json:"domain"`
 	Rooms    int      `json:"rooms" doc:"that at least one of them could enter and read"`
 	Examples []string `json:"examples" doc:"the names of some of these rooms"`
+
+	Guests bool `json:"guests,omitempty" doc:"they are guests, who get no directory; only rooms with messages count"`
 }
 
 // DuplicateAccount is an element of the answer to GET /duplicate-accounts.

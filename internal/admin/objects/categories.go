@@ -33,6 +33,8 @@ type Category struct {
 	Revision       event.Offset     `json:"revision"`
 	Direct         bool             `json:"direct_conversations" doc:"the people whom it admits can have direct conversations in it"`
 	KeepDays       uint64           `json:"keep_at_least_days" doc:"days before which nothing erases a message or file of its rooms; 0: none"`
+
+	Guests bool `json:"guests,omitempty" doc:"guests can be members of its rooms, which are all secret"`
 }
 
 // CategoryChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults: nobody
@@ -54,6 +56,8 @@ type CategoryChange struct {
 	Seen
 	Direct   *bool   `json:"direct_conversations,omitempty" doc:"the people whom it admits can have direct conversations in it; off in a new category"`
 	KeepDays *uint64 `json:"keep_at_least_days,omitempty" doc:"days before which nothing erases a message or file, at most retention_days; 0: none. A lower number applies only to later messages"`
+
+	Guests *bool `json:"guests,omitempty" doc:"guests can be members of its rooms, which must all be secret"`
 }
 
 // Categories is a type of object.
@@ -101,7 +105,8 @@ func showCategory(v View, c chat.Category) Category {
 		AllowedMembers: v.list(c.Info.Allowed), DeniedMembers: v.list(c.Info.Denied), Creators: v.list(c.Info.Creators),
 		Invitations: c.Info.Invitations, FileUpload: c.Info.FileUpload, ChatHistory: c.Info.ChatHistory, Corrections: !c.Info.NoCorrections,
 		RetentionDays: c.Info.RetentionDays, ArchiveLag: time.Duration(c.Info.ArchiveLag).String(), ArchiveFeeds: append([]string{}, c.Info.ArchiveFeeds...), Silenced: v.State.Silence(c.ID, v.Now),
-		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision, Direct: c.Info.Direct, KeepDays: c.Info.KeepDays}
+		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision, Direct: c.Info.Direct, KeepDays: c.Info.KeepDays,
+		Guests: c.Info.Guests}
 }
 
 // FindCategory finds a category by GUID or name. It also accepts Microsoft's form POOL\NAME.
@@ -122,7 +127,9 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 	}
 	Set(&i.RetentionDays, c.RetentionDays)
 	Set(&i.KeepDays, c.KeepDays)
-	if err := s.CheckFormat(&event.CategoryChanged{Info: event.CategoryInfo{KeepDays: i.KeepDays}}); err != nil {
+	Set(&i.Guests, c.Guests)
+	newer := event.CategoryInfo{KeepDays: i.KeepDays, Guests: i.Guests}
+	if err := s.CheckFormat(&event.CategoryChanged{Info: newer}); err != nil {
 		return i, err
 	}
 	Set(&i.ArchiveFeeds, c.ArchiveFeeds)
@@ -139,6 +146,7 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 			i.ArchiveFeeds = nil
 		}
 	}
+	deniedGuests := slices.Contains(i.Denied, chat.AllGuests)
 	for _, l := range []struct {
 		field string
 		to    *[]event.Principal
@@ -153,6 +161,11 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 			return i, InField(l.field, err)
 		}
 		*l.to = list
+	}
+	// A list that is set as a whole need not name the guests: the rules add them.
+	if deniedGuests && !i.Guests && !slices.Contains(i.Denied, chat.AllGuests) && c.DeniedMembers.Set == nil {
+		return i, chat.Refuse(chat.CodeForbidden, "only a guest category can admit guests; see --guests").
+			Breaks("G2", chat.AllGuests).InField("denied_members")
 	}
 	return i, nil
 }

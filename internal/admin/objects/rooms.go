@@ -42,6 +42,7 @@ type Room struct {
 	UpdatedBy    event.Principal   `json:"updated_by"`
 	UpdatedAt    string            `json:"updated_at"`
 	Revision     event.Offset      `json:"revision"`
+	ForGuests    bool              `json:"for_guests,omitempty" doc:"it is in a guest category"`
 	Direct       bool              `json:"direct,omitempty" doc:"it is a direct conversation of its members"`
 	Managed      bool              `json:"managed" doc:"some user can manage it"`
 
@@ -103,6 +104,9 @@ func Rooms(env *Env) *Resource[chat.Room, Room, RoomChange, *RoomChange] {
 			if err != nil {
 				return nil, err
 			}
+			if category, _ := s.Category(info.Category); category.Info.Guests && c.Privacy == nil {
+				info.Privacy = event.PrivacySecret
+			}
 			access, err := c.access(s, "")
 			return &chat.CreateRoom{Info: info, Access: access}, err
 		},
@@ -128,7 +132,8 @@ func showRoom(v View, r chat.Room) Room {
 		MessageCount: r.MessageCount(),
 		FileQuota:    ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
-		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
+		ForGuests: s.IsGuestRoom(r.ID),
+		Revision:  r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
 		ReadOnly: r.Info.ReadOnly,
 		Walls:    wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),
 	}

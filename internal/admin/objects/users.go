@@ -53,6 +53,8 @@ type User struct {
 	MailRefused string `json:"mail_refused,omitempty" doc:"why the mail server has refused the last mail for good"`
 
 	InvitationQueued bool `json:"invitation_queued,omitempty" doc:"an invitation waits for the mail server"`
+
+	GuestUntil string `json:"guest_until,omitempty" doc:"it is a guest's account, whose access ends at this time"`
 }
 
 // UserChange is the body of POST and PATCH. Missing fields stay as they are. A new account is enabled by default, and
@@ -73,6 +75,8 @@ type UserChange struct {
 
 	Title *string `json:"title,omitempty" doc:"job title, which the user then cannot change"`
 	Bot   *bool   `json:"bot,omitempty" doc:"the account belongs to a program; turning this off revokes its tokens"`
+
+	GuestUntil *string `json:"guest_until,omitempty" doc:"only for a guest: the time at which the access ends"`
 }
 
 // MaxPassword is the maximum length of a password in bytes.
@@ -92,6 +96,7 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 			{Name: "policy", Doc: "only users to whom one of these policies is granted; empty: those without one",
 				Many: true, Exists: isPolicy},
 			{Name: "enabled", Kind: "boolean", Doc: "only users who may use persistent chat, or only those who may not"},
+			{Name: "guests", Kind: "boolean", Doc: "only guests, or only the others"},
 		},
 		Find:     findUser,
 		List:     listUsers,
@@ -185,9 +190,30 @@ func showUser(v View, u chat.User) User {
 		Title: u.Info.Title, Bot: s.IsBot(u.URI), BotAccount: u.Info.Bot,
 		MailRefused:       s.MailRecord(u.URI).Refusal,
 		InvitationQueued:  isQueued,
+		GuestUntil:        guestUntil(&u.Info),
 		SecondFactors:     factorTypes(s, u.URI),
 		Privileged:        s.AdminRoles(u.URI) != 0,
 		DistinguishedName: s.DistinguishedName(u.URI), Revision: u.Revision}
+}
+
+func guestUntil(info *event.UserInfo) string {
+	if info.GuestUntil == 0 {
+		return ""
+	}
+	return info.GuestUntil.String()
+}
+
+// setGuestUntil changes the end date of a guest. text may be nil.
+func setGuestUntil(info *event.UserInfo, text *string) (err error) {
+	if text == nil {
+		return nil
+	}
+	if info.GuestUntil == 0 {
+		return chat.Refuse(chat.CodeConflict, "this account is not a guest's; `parley user invite --guest` makes one").
+			InField("guest_until")
+	}
+	info.GuestUntil, err = ParseTime("guest_until", *text)
+	return err
 }
 
 func factorTypes(s *chat.State, user event.Principal) (types []event.FactorType) {
@@ -244,7 +270,11 @@ func matchUserIDs(s *chat.State, q url.Values) (out []string, err error) {
 	}
 	named := event.Scope(Lower(q.Get("policy"))) // "": users to whom none is granted
 	filter, byPolicy, enabled := q.Get("filter"), q.Has("policy"), q.Get("enabled")
+	guests := q.Get("guests")
 	for u := range s.Directory().UsersIn(in) {
+		if guests != "" && (guests == "true") != (u.Info.GuestUntil != 0) {
+			continue
+		}
 		if (filter == "" || HasWords(filter, string(u.URI)+"\n"+u.Info.DisplayName)) &&
 			(!byPolicy || slices.Contains([]event.Scope{named, "user:" + named}, s.Policies().Granted(u.URI))) &&
 			(enabled == "" || (enabled == "true") == s.Enabled(u.URI)) {
@@ -286,6 +316,9 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	Set(&i.Title, c.Title)
 	Set(&i.Bot, c.Bot)
 	if err := s.CheckFormat(&event.UserChanged{Info: event.UserInfo{Title: i.Title, Bot: i.Bot}}); err != nil {
+		return i, event.Secret{}, err
+	}
+	if err := setGuestUntil(&i, c.GuestUntil); err != nil {
 		return i, event.Secret{}, err
 	}
 	if err := setPlace(s, "cn", &i.Name, c.Name, &i.Unit, c.Unit); err != nil {

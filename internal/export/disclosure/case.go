@@ -17,6 +17,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/export/guestlist"
 	"parley/internal/export/mentioned"
 	"parley/internal/export/rsmf"
 	"parley/internal/export/verdict"
@@ -155,6 +156,7 @@ type writing struct {
 	keepSealed func(*event.Envelope, *chat.Room) error
 
 	mentioned mentioned.Names
+	guests    guestlist.List
 
 	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
 	restored  contents.Restorations // the proof names only the rooms with selected events
@@ -203,7 +205,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	}
 	made, err := write(ctx)
 	if err == nil {
-		err = w.endLists()
+		err = errors.Join(w.endLists(), w.writeGuests())
 	}
 	if err == nil && (c.hasJoins() || asked.WithoutMatches) {
 		made.UseFormat06()
@@ -302,6 +304,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 			w.about.Hidden = append(w.about.Hidden, e.Offset)
 		}
 		w.learnMentions(cut, &e)
+		w.learnGuests(cut, &e)
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
 		}

@@ -1,6 +1,8 @@
 package exportformat
 
 import (
+	"slices"
+
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -23,13 +25,24 @@ type Category struct {
 	Corrections *bool             `json:"corrections,omitempty"`
 	Direct      *bool             `json:"direct_conversations,omitempty"`
 	KeepDays    *uint64           `json:"keep_at_least_days,omitempty" doc:"0: none"`
+
+	Guests bool `json:"guests,omitempty" doc:"a guest category"`
+}
+
+// WithoutGuestGroup returns the fields of a category without the group of guests, which each pool enters by itself.
+func WithoutGuestGroup(info event.CategoryInfo) event.CategoryInfo {
+	isGuestGroup := func(p event.Principal) bool { return p == chat.AllGuests }
+	info.Allowed = slices.DeleteFunc(slices.Clone(info.Allowed), isGuestGroup)
+	info.Denied = slices.DeleteFunc(slices.Clone(info.Denied), isGuestGroup)
+	return info
 }
 
 // CategoryRow returns the row of a category.
 func CategoryRow(c chat.Category) Category {
-	i, corrections := c.Info, !c.Info.NoCorrections
+	i, corrections := WithoutGuestGroup(c.Info), !c.Info.NoCorrections
 	return Category{RowCategory, c.ID, i.Name, i.Description, Ordered(i.Allowed), Ordered(i.Denied), Ordered(i.Creators),
-		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections, &i.Direct, &i.KeepDays}
+		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections, &i.Direct, &i.KeepDays,
+		i.Guests}
 }
 
 // CategoryInfo returns the properties of the category for this pool. The pool keeps those that the file does not have,
@@ -41,6 +54,7 @@ func CategoryInfo(c *Category, i event.CategoryInfo, ids *IDs) event.CategoryInf
 	objects.Set(&i.KeepDays, c.KeepDays)
 	objects.Set(&i.FileQuota, c.FileQuota)
 	objects.Set(&i.Direct, c.Direct)
+	i.Guests = i.Guests || c.Guests
 	if c.Corrections != nil {
 		i.NoCorrections = !*c.Corrections
 	}

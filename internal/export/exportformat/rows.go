@@ -53,6 +53,8 @@ type (
 		Bot         bool            `json:"bot,omitempty" doc:"a bot account"`
 		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; that of a directory, or one that begins with 7061726c-"`
 
+		GuestUntil string `json:"guest_until,omitempty" doc:"only of a guest: the end of the access, RFC 3339"`
+
 		FirstPosted string `json:"first_posted,omitempty" doc:"only from converters: time of the first message in the file"`
 		LastPosted  string `json:"last_posted,omitempty" doc:"the same, of the last"`
 		Given       bool   `json:"given,omitempty" doc:"the operator has said that this is the address in the pool"`

@@ -27,6 +27,7 @@ type Writer struct {
 // WriterIn returns a user who writes in a room, or with "" in the search box.
 func (n Names) WriterIn(st *chat.State, room event.RoomID, user event.Principal) Writer {
 	accounts := st.Directory().Addresses().For(user, st.Offset(), st.Domain())
+	accounts = apart.AccountsFor(st, user, accounts)
 	return Writer{names: n, state: st, accounts: accounts, mayName: apart.Listable(st, user, room)}
 }
 

@@ -98,8 +98,12 @@ func AffectedBy(st *chat.State, e *event.Envelope) (person event.Principal, anyb
 		return ev.User, false
 	case *event.WallSet, *event.WallRemoved:
 		return "", true
+	case *event.RoomCreated, *event.RoomChanged: // guests see the people of their rooms
+		return "", st.IsGuestRoom(e.Room)
+	case *event.RoomRemoved, *event.CategoryChanged:
+		return "", st.HasGuests()
 	case *event.GroupChanged, *event.GroupRemoved, *event.UnitChanged, *event.UserChanged, *event.UserRenamed:
-		if apart.HasWalls(st) { // somebody may have changed sides
+		if apart.HasWalls(st) || st.HasGuests() { // somebody may have changed sides, or have left a guest's room
 			return "", true
 		}
 	}

@@ -19,6 +19,14 @@ func (m *AddColleagues) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *AdmitGuest) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Name)
+	wire.Int(c, 3, &m.Until)
+	wire.Strs(c, 4, &m.Rooms)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ChangeContacts) Code(c *wire.Coder) {
 	c.Sub(1, m.Change.Code)
 }

@@ -51,6 +51,7 @@ type Context struct {
 // Post returns a message as XCCOS clients get it. history.Of makes the message of a live event.
 func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xccos.Post {
 	author, name := st.Author(m.By, m.At)
+	name = Marked(st, author, name)
 	p := xccos.Post{ChanURI: chat.RoomURI(st.Domain(), room), Author: string(author), Display: name, Alert: m.Alert,
 		ChatID: m.ID, TS: xccos.FormatTime(m.At)}
 	if m.Replaces.Withdrawn {

@@ -54,7 +54,7 @@ func Pinned(e *event.Pinned, quoted string) string {
 func Remark(st *chat.State, room event.RoomID, by event.Principal, at event.Time, text string) *xccos.Post {
 	p := &xccos.Post{ChanURI: chat.RoomURI(st.Domain(), room), Author: string(by), TS: xccos.FormatTime(at), Text: text}
 	if u := st.Directory().User(by); u != nil {
-		p.Display = u.Info.DisplayName
+		p.Display = Marked(st, by, u.Info.DisplayName)
 	}
 	return p
 }
@@ -66,7 +66,7 @@ func Announcement(before, after *chat.State, n *notices.Notice) string {
 	case *notices.RoomChanged:
 		was, _ := before.Room(n.Room)
 		now, _ := after.Room(n.Room)
-		return changes(&was.Info, &now.Info)
+		return strings.TrimSpace(changes(&was.Info, &now.Info) + "\n" + guestChange(before, after, n.Room))
 	case *notices.Expelled:
 		return "You are no longer in this room. " + whyExpelled(after, n.Room, news.Reason)
 	case *notices.Frozen:

@@ -69,7 +69,7 @@ func names(partners []gate.Partner) string {
 
 func nameOf(st *chat.State, user event.Principal) string {
 	account, _ := st.User(user)
-	return display.Name(cmp.Or(account.Info.DisplayName, user.Address()))
+	return display.Name(display.Marked(st, user, cmp.Or(account.Info.DisplayName, user.Address())))
 }
 
 func notShown(site string, room event.RoomID) string {

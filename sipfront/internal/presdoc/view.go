@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/display"
 )
 
 // The content types of the documents.
@@ -38,7 +39,7 @@ type View struct {
 func ViewOf(st *chat.State, person event.Principal, now time.Time) View {
 	v := View{Person: person, Status: presence.StatusOf(st, person, now)}
 	if u, _ := st.User(person); v.Status != presence.Unknown {
-		v.Name = u.Info.DisplayName
+		v.Name = display.Marked(st, person, u.Info.DisplayName)
 	}
 	return v
 }

@@ -1246,6 +1246,8 @@ schemas:
         type: string
       bot:
         type: boolean
+      guest:
+        type: boolean
       name:
         type: string
       picture:
@@ -1311,6 +1313,8 @@ schemas:
       address:
         type: string
       bot:
+        type: boolean
+      guest:
         type: boolean
       manager:
         type: boolean

@@ -31,7 +31,7 @@ function state(u) {
     return badge("Mail is refused", "bad");
   }
   if (u.may_chat) {
-    return badge("Can chat", "good");
+    return u.guest_until ? badge("Guest", "warn") : badge("Can chat", "good");
   }
   return badge(
     u.disabled_in_directory

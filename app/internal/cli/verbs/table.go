@@ -287,6 +287,7 @@ func categories() []Verb {
 				Help: "the archive feeds that --archive-lag watches; " +
 					"\"\" for every feed that archives the room being posted to"},
 			{Name: "direct-conversations", Kind: Flag, Help: "let the allowed members write to each other directly, in secret rooms of this category"},
+			{Name: "guests", Kind: Flag, Help: "let guests be members of its rooms, which must all be secret"},
 		},
 		onNew: []Option{
 			{Name: "invitations", Also: "enable-invitations", Kind: Switch,
@@ -415,11 +416,14 @@ func directory() []Verb {
 			{Name: "common-name", Field: "name", Value: "NAME", Help: "name of the account in its organisational unit (the CN of its distinguished name)"}, {Name: "given-name", Value: "NAME", Help: "given name"},
 			{Name: "surname", Value: "NAME", Help: "surname"}, {Name: "company", Value: "NAME", Help: "company"}, unit("account"), asObject,
 		},
-		onSet: []Option{{Name: "address", Value: "ADDRESS", Help: "new address of the same person"}},
+		onSet: []Option{{Name: "address", Value: "ADDRESS", Help: "new address of the same person"},
+			{Name: "guest-until", Kind: End, Value: "TIME",
+				Help: "only for a guest: when the access ends; a date alone includes that day (UTC)"}},
 		onGet: append(query(filter("only users with these words in their address or display name"),
 			Option{Name: "member-of", Value: "PRINCIPALS"}.only("direct and indirect members of these groups "+
 				"(their names), units (their distinguished names) or domains (domain:NAME)"),
 			Option{Name: "policy", Value: "NAMES", Split: true}.only("users with these policies; \"\" for none"),
+			Option{Name: "guests", Kind: Flag, Help: "only guests; --guests=false: only the others"},
 			Option{Name: "enabled", Kind: Flag,
 				Help: "only users who may use chat rooms; --enabled=false: only users who may not"}),
 			both(asObject), listSize),

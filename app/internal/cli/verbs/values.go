@@ -34,10 +34,7 @@ func (o *Option) Check(text string) (any, error) {
 		}
 		return n, nil
 	case o.Kind == End:
-		if day, err := time.Parse(time.DateOnly, userinput.Bare(text)); err == nil {
-			return day.AddDate(0, 0, 1).Add(-1).Format(time.RFC3339Nano), nil
-		}
-		return ParseTime(text)
+		return ParseEnd(text)
 	case o.Kind == Time:
 		return ParseTime(text)
 	case o.Synonyms[strings.ToLower(text)] != "":
@@ -69,6 +66,14 @@ func ParseTime(text string) (string, error) {
 		return "", fmt.Errorf("%q is not in the right form; write it as %s, or as %[2]s 23:59 (UTC)", text, days[0].Format(time.DateOnly))
 	}
 	return "", fmt.Errorf("%q is not a time; write 2024-02-29, 2024-02-29 23:59 or 2024-02-29T23:59:59Z (UTC)", text)
+}
+
+// ParseEnd is ParseTime for the end of a period. A date alone includes that day.
+func ParseEnd(text string) (string, error) {
+	if day, err := time.Parse(time.DateOnly, userinput.Bare(text)); err == nil {
+		return day.AddDate(0, 0, 1).Add(-1).Format(time.RFC3339Nano), nil
+	}
+	return ParseTime(text)
 }
 
 // FullMoment returns the value of --at with a time in the form of RFC 3339. A date is the start of that day in UTC.

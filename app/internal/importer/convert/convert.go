@@ -35,6 +35,9 @@ type Options struct {
 	Out      string // exportfile.Std: Stdout
 	Stdout   io.Writer
 	Progress func(unit string, done, total int64) // may be nil
+
+	// GuestsUntil is the end date, in RFC 3339, of the guest accounts for the source's guests; empty: they get none.
+	GuestsUntil string
 }
 
 // Result is what a conversion has written, and what not.
@@ -54,7 +57,8 @@ type Result struct {
 // Run converts a source. After an error there is no file, and an earlier one of that name is as it was.
 func Run(ctx context.Context, read Source, o Options) (res Result, err error) {
 	w := &Writer{ctx: ctx, domain: strings.ToLower(o.Domain), progress: o.Progress, objects: newObjects(), files: map[event.FileID]*file{},
-		replaced: map[place]*version{}, wrote: map[event.Principal]*period{}, began: time.Now(), report: newReport()}
+		replaced: map[place]*version{}, wrote: map[event.Principal]*period{}, began: time.Now(), report: newReport(),
+		guestsUntil: o.GuestsUntil}
 	w.content = contentCheck{
 		ledger:       wordcheck.NewLedger(w.noteGap),
 		sums:         map[event.RoomID]*exportformat.ExpectedSums{},
@@ -115,14 +119,15 @@ type Writer struct {
 	progress func(unit string, done, total int64)
 
 	objects
-	files    map[event.FileID]*file
-	messages *sorter
-	replaced map[place]*version // messages that others replace; nil until they are written
-	wrote    map[event.Principal]*period
-	began    time.Time
-	noRights bool
-	deferred []func() error
-	content  contentCheck
+	files       map[event.FileID]*file
+	messages    *sorter
+	replaced    map[place]*version // messages that others replace; nil until they are written
+	wrote       map[event.Principal]*period
+	began       time.Time
+	noRights    bool
+	guestsUntil string
+	deferred    []func() error
+	content     contentCheck
 	report
 }
 
@@ -163,6 +168,9 @@ func (w *Writer) run(read Source, o *Options, out *exportformat.Writer) (err err
 
 // Domain returns the domain of the pool that will import the file.
 func (w *Writer) Domain() string { return w.domain }
+
+// GuestsUntil returns Options.GuestsUntil.
+func (w *Writer) GuestsUntil() string { return w.guestsUntil }
 
 // NoRights says that the source knows neither the settings nor the roles of its rooms, so no import takes them for the pool's.
 func (w *Writer) NoRights() { w.noRights = true }

@@ -56,6 +56,9 @@ func (c *comparison) isBot(it *item) bool {
 	return account != nil && account.Info.Bot
 }
 
+// isGuest reports whether an item is a guest's account. No entry gets one, because an outsider has its password.
+func (c *comparison) isGuest(it *item) bool { return c.before.IsGuest(it.was) }
+
 // take makes the item that of an entry.
 func (c *comparison) take(it *item, o *dirimport.Object) {
 	it.entry, it.own, c.of[o] = o, true, it
@@ -214,6 +217,11 @@ func (c *comparison) matchAccounts() {
 			c.setAside(o, "its id is that of the bot %s", it.was)
 			return
 		}
+		if it != nil && c.isGuest(it) {
+			c.skipped[o] = takenAddress
+			c.setAside(o, "its id is that of the guest %s", it.was)
+			return
+		}
 		hasNoAccount := it == nil || it.old.Origin.DN == ""
 		reason := c.whyNotAdmitted(o)
 		if reason != "" && hasNoAccount && o.Address != "" && !c.restrictsAccount(o, it) {
@@ -316,6 +324,9 @@ func (c *comparison) grant(w wish) bool {
 	case holder == nil || holder.own:
 	case c.isBot(holder):
 		c.setAside(w.entry, "its address %s is that of a bot; rename or remove the bot", w.address)
+		return false
+	case c.isGuest(holder):
+		c.setAside(w.entry, "its address %s is that of a guest; rename or remove the guest", w.address)
 		return false
 	case holder.id == "" && it == nil:
 		it, holder.adopted = holder, true

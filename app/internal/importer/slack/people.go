@@ -258,6 +258,9 @@ func (c *conversion) addPeople() {
 		if p.given != nil {
 			u.ID, u.Given = p.given.ID, true
 		}
+		if c.guestAccounts[p.address] {
+			u.GuestUntil = c.w.GuestsUntil()
+		}
 		if mail := p.mail(); mail != "" && p.active() && (mail == p.address || mails[mail] == 1) {
 			u.Email = p.Profile.Email
 		}

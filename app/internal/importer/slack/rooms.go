@@ -16,7 +16,7 @@ import (
 func (c *conversion) addRooms(spaces []*workspace) {
 	type kind struct {
 		space  *workspace
-		guests bool
+		ending string
 	}
 	categories := map[kind]*exportformat.Category{}
 	var inOrder []*exportformat.Category
@@ -25,9 +25,10 @@ func (c *conversion) addRooms(spaces []*workspace) {
 		r := c.rooms[id]
 		r.shared = len(spaces) > 1 && r.space == spaces[0]
 		v := c.roomRow(r)
-		of := kind{r.space, r.guests}
+		of := kind{r.space, c.categoryEnding(r, &v)}
 		if categories[of] == nil {
-			categories[of] = r.space.category(r.guests)
+			categories[of] = r.space.category(of.ending)
+			categories[of].Guests = of.ending == withGuests && c.w.GuestsUntil() != ""
 			inOrder = append(inOrder, categories[of])
 		}
 		if r.guests {

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/convert"
+	"parley/log/event"
 )
 
 // Nouns of the report, besides the kinds of rows.
@@ -33,6 +34,8 @@ type conversion struct {
 	rooms  map[string]*room   // by Slack's id
 
 	givenTeams map[*workspace]string // by --team
+
+	guestAccounts map[event.Principal]bool // empty without --guests-until
 
 	unknown map[string]bool // the types and subtypes that the report names
 
@@ -67,6 +70,7 @@ func With(addresses string, teams ...string) convert.Source {
 			return err
 		}
 		c.chooseRooms(listed, spaces[0])
+		c.findGuestAccounts(spaces)
 		c.addRooms(spaces)
 		c.startCount(path)
 		for _, id := range slices.Sorted(maps.Keys(c.rooms)) {

@@ -114,14 +114,12 @@ func commonTeam(people []*person) (id string) {
 
 // category returns a category that admits the full members of the workspace. Guests must not see all public channels,
 // so their rooms have another category, in which all rooms are secret.
-func (s *workspace) category(forGuests bool) *exportformat.Category {
+func (s *workspace) category(ending string) *exportformat.Category {
 	v := &exportformat.Category{Name: "Slack", FileUpload: true, ChatHistory: true}
 	if s.dir != "." {
 		v.Name += " " + s.name()
 	}
-	if forGuests {
-		v.Name += " with guests"
-	}
+	v.Name += ending
 	for p, full := range s.fullMembers {
 		if full {
 			v.Allowed = append(v.Allowed, p.address)

@@ -49,7 +49,11 @@ func sidesAcross(st *chat.State, user event.Principal) []event.Principal {
 
 // Listable returns a test for the accounts, groups and units that a list of people may show to a user: all but those
 // across a wall. A list for a room also has the people who may be in it together with the user. room may be empty.
+// A guest is shown only the people who share a room with them.
 func Listable(st *chat.State, user event.Principal, room event.RoomID) func(event.Principal) bool {
+	if st.IsGuest(user) {
+		return st.KnownToGuest(user)
+	}
 	across := sidesAcross(st, user)
 	inside := func(p event.Principal) bool { r := st.Rights(room, p); return r.Join || r.Manager }
 	return func(p event.Principal) bool {
@@ -62,6 +66,9 @@ func Listable(st *chat.State, user event.Principal, room event.RoomID) func(even
 // Nameable returns a test for the people of whom a user may learn the name, and whether they have left. A removed
 // account keeps its last sides. If these are unknown, it fails the test for every user who is on a side.
 func Nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
+	if st.IsGuest(user) {
+		return st.KnownToGuest(user)
+	}
 	across, listable := sidesAcross(st, user), Listable(st, user, "")
 	return func(p event.Principal) bool {
 		if _, hasAccount := st.User(p); hasAccount {
@@ -72,8 +79,11 @@ func Nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
 }
 
 // Linkable reports whether a message in a room may link to another room. All readers get the same link, so no side that reads the first
-// may be kept out of the second.
+// may be kept out of the second, and the first must not be one for guests.
 func Linkable(st *chat.State, from, to event.RoomID) bool {
+	if from != to && st.IsGuestRoom(from) {
+		return false
+	}
 	for w := range st.Walls() {
 		here, there := st.RoomSide(w.ID, from), st.RoomSide(w.ID, to)
 		if there != 0 && (slices.Contains(w.Info.Exempt, from) || here != there && (here == event.SideA || here == event.SideB)) {

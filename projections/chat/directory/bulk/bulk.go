@@ -44,6 +44,7 @@ const (
 	HasTitle
 	HasClaimValue
 	HasBot
+	HasGuestUntil
 )
 
 // Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
@@ -86,6 +87,8 @@ type Row struct {
 
 	ClaimValue string `wire:"40"` // of a group
 	Bot        bool   `wire:"31"` // of an account
+
+	GuestUntil event.Time `wire:"50"` // of an account
 }
 
 // BadRow is an invalid row.
@@ -262,6 +265,7 @@ func (m *importer) user(r *Row) *plan.Fault {
 	set(r, HasCompany, &info.Company, r.Company)
 	set(r, HasTitle, &info.Title, r.Title)
 	set(r, HasBot, &info.Bot, r.Bot)
+	set(r, HasGuestUntil, &info.GuestUntil, r.GuestUntil)
 	set(r, HasEnabled, &info.Enabled, r.Enabled)
 	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutUser(who, info, r.Secret)

@@ -33,4 +33,5 @@ func (m *Row) Code(c *wire.Coder) {
 	wire.Str(c, 27, &m.Title)
 	c.Bool(31, &m.Bot)
 	wire.Str(c, 40, &m.ClaimValue)
+	wire.Int(c, 50, &m.GuestUntil)
 }

@@ -94,7 +94,7 @@ func (d *Decider) Admit(what string, id event.RoomID) (*state.Room, state.Rights
 		return nil, state.Rights{}, refusal.InRoom(id, refusal.CodeNotFound, "cannot %s: there is no room %s", what, id)
 	}
 	rights := d.State.RightsOf(r, u)
-	if state.AccessOf(r).Gate.Hides(rights) && !d.Trusted {
+	if (state.AccessOf(r).Gate.Hides(rights) || u.Info.GuestUntil != 0 && !rights.Member) && !d.Trusted {
 		return nil, state.Rights{}, refusal.InRoom(id, refusal.CodeNotFound, "cannot %s: there is no room %s", what, id)
 	}
 	if !rights.Join && d.State.Sides != nil {

@@ -110,7 +110,7 @@ func (s *State) Covers(id event.CategoryID, p event.Principal) bool {
 
 func (s *State) Creates(g *CategoryRow, u *User) bool {
 	in := s.Dir.Reach(u, nil)
-	return s.IsEnabled(u) && g.Creators.Has(u.URI, in) && g.Covers(u.URI, in)
+	return s.IsEnabled(u) && u.Info.GuestUntil == 0 && g.Creators.Has(u.URI, in) && g.Covers(u.URI, in)
 }
 
 // MayCreateIn reports whether a user may create rooms in a category (rules R1 and R2).

@@ -8,8 +8,13 @@ import (
 )
 
 // DirectPlaces returns the categories that allow direct conversations and admit all of some people, by name.
+// A guest category takes only conversations with a guest.
 func (s *State) DirectPlaces(people ...event.Principal) (all []*CategoryRow) {
+	withGuest := slices.ContainsFunc(people, s.IsGuest) || len(people) == 1 && s.HasGuests()
 	s.CategoryTable.Scan(func(g *CategoryRow) bool {
+		if g.Info.Guests && !withGuest {
+			return true
+		}
 		if g.Info.Direct && !slices.ContainsFunc(people, func(p event.Principal) bool { return !s.Covers(g.ID, p) }) {
 			all = append(all, g)
 		}

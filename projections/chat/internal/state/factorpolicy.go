@@ -28,7 +28,13 @@ func (s *State) HasFactor(user event.Principal) bool {
 // AwaitsFactor reports whether a cookie, token or device password is suspended, because everybody needs a second
 // factor. A browser with such a cookie can only enrol one.
 func (s *State) AwaitsFactor(in *SignedIn) bool {
-	return s.EverybodyNeedsFactor() && !s.MeetsFactorPolicy(in)
+	return s.NeedsFactorToChat(in.User) && !s.MeetsFactorPolicy(in)
+}
+
+// NeedsFactorToChat reports whether everybody needs a second factor, or the user is a guest of a pool that admits its
+// own people only through single sign-on.
+func (s *State) NeedsFactorToChat(user event.Principal) bool {
+	return s.EverybodyNeedsFactor() || s.IsGuest(user) && s.SingleSignOnOnly()
 }
 
 // MeetsFactorPolicy reports whether a cookie, token or device password works if everybody needs a second factor.

@@ -262,5 +262,5 @@ func (s *State) FactorRequired() bool { return s.factorRule.Len() > 0 }
 
 // NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
 func (s *State) NeedsFactor(user event.Principal) bool {
-	return s.EverybodyNeedsFactor() || s.FactorRequired() && s.Reg.Admin(user) != 0
+	return s.NeedsFactorToChat(user) || s.FactorRequired() && s.Reg.Admin(user) != 0
 }

@@ -45,6 +45,7 @@ func (s *State) RightsOf(r *Room, u *User) Rights {
 	var buf [ReachHint]directory.Ref // on the stack: a call through an interface would allocate it
 	in := s.Dir.Reach(u, buf[:0])
 	rights := RightsIn(r.access.Gate, s.CategoryTable.Get(r.Info.Category), u, in, s.RoleOf(r, u)|r.access.Shared.Role(in))
+	rights.Post = rights.Post && !(r.access.Gate.direct && s.LacksSharedRoom(r))
 	if s.Sides == nil || rights == (Rights{}) {
 		return rights
 	}

@@ -54,7 +54,8 @@ func (x *SignedIn) ByFrontEnd() bool { return strings.HasPrefix(x.Scheme, "asser
 
 // CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
 func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
-	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckTokenIssuer(in) == nil
+	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckTokenIssuer(in) == nil &&
+		s.CheckGuestDate(in.User, now) == nil
 }
 
 // MayRestOnOldPassword reports whether the sign-in, or perhaps its Kerberos ticket, is older than the account's

@@ -34,8 +34,12 @@ func (s *State) SingleSignOnOnly() bool {
 
 // CheckWithoutProvider refuses an account's password, a directory's password, a Kerberos ticket or a password link, if
 // oidc.only does not allow it for a type of client. Only declared bots keep their passwords, and not in a browser.
+// Guests, whom the provider does not know, keep theirs in a browser.
 func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) error {
 	if !s.SingleSignOnOnly() {
+		return nil
+	}
+	if s.IsGuest(user) && (door == event.DoorPage || door == event.DoorLink) {
 		return nil
 	}
 	if s.IsDeclaredBot(user) && (door == event.DoorBot || door == event.DoorSIP) {
@@ -46,7 +50,7 @@ func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) erro
 
 // DependsOnProvider reports whether all tokens and SIP devices of a user work only with a valid single sign-on.
 func (s *State) DependsOnProvider(user event.Principal) bool {
-	return s.SingleSignOnOnly() && s.Dir.User(user) != nil && !s.BelongsToProgram(user)
+	return s.SingleSignOnOnly() && s.Dir.User(user) != nil && !s.BelongsToProgram(user) && !s.IsGuest(user)
 }
 
 // CheckSuspension refuses the tokens and SIP devices of a user who depends on the provider, and has no valid sign-in
@@ -66,7 +70,7 @@ func (s *State) ProviderAllows(in *SignedIn, now event.Time) bool {
 	case in.Door == event.DoorProvider:
 		return !in.Lapsed(now)
 	case in.Door == event.DoorPage || in.Door == event.DoorLink:
-		return !s.SingleSignOnOnly()
+		return !s.SingleSignOnOnly() || s.IsGuest(in.User)
 	case s.needsSingleSignOn(in):
 		return s.hasValidSingleSignOn(in.User, now)
 	}

@@ -41,7 +41,8 @@ func compareAccess(
 	out.Losing = losing(before, after, events, viewer)
 	out.Opening = apart.OpeningOf(before, after, viewer)
 	out.ShortLocks = shortLocks(before, after)
-	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks)
+	forGuests := apart.GuestWarnings(before, after, viewer)
+	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests)
 }
 
 // beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other
@@ -50,6 +51,10 @@ func (a *Server) beforePeopleMove(rt *Route) *chat.State {
 	moving := []roles.Action{roles.UserChange, roles.WallChange, roles.ApprovalDecide}
 	if slices.Contains(moving, rt.Right) && !rt.Lines || rt.Right == roles.DataImport {
 		return a.Pool.State()
+	}
+	changesRooms := slices.Contains([]roles.Action{roles.RoomChange, roles.RoomRemove, roles.CategoryChange}, rt.Right)
+	if st := a.Pool.State(); changesRooms && st.HasGuests() {
+		return st
 	}
 	return nil
 }
@@ -63,6 +68,7 @@ func warnOfBarriers(ctx context.Context, w http.ResponseWriter, after *chat.Stat
 	}
 	opening := apart.OpeningOf(ask.before, after, ask.viewer())
 	AddLateWarnings(w, append(walls.Warnings(ask.before, after), opening.Warnings()...))
+	AddLateWarnings(w, apart.GuestWarnings(ask.before, after, ask.viewer()))
 }
 
 // AddLateWarnings adds warnings to an answer that may have begun, as that of a long import has.

@@ -81,6 +81,8 @@ func (q *request) findWithoutPassword(st *chat.State) {
 			person.Detail = "a program uses the account"
 		case st.AdminRoles(user) != 0:
 			person.Detail = "the account has a role; invite it by its address"
+		case st.IsGuest(user):
+			person.Detail = "the account is a guest's; invite it with --guest"
 		case isImportedGuest(user):
 			person.Detail = "the account seems to be a guest's, from Slack"
 		case err != nil || strings.HasSuffix(mailbox.Address, ".invalid"):

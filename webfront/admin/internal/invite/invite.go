@@ -38,6 +38,7 @@ type request struct {
 	language    usermail.Language // of the caller
 	out         adminapi.Invitations
 	invitations []*invitation
+	guests      *guestTerms // nil: the people are colleagues
 }
 
 // serve ignores the key of a request: the secrets of an earlier answer cannot be shown again.
@@ -57,6 +58,9 @@ func serve(server *core.Server, w http.ResponseWriter, r *http.Request) error {
 	q.origin.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	if server.SingleSignOn != nil {
 		q.out.Provider = server.SingleSignOn.Name()
+	}
+	if err := q.readGuestTerms(&in); err != nil {
+		return err
 	}
 	if q.byMail {
 		if err := server.Mail.Check(); err != nil {
@@ -91,6 +95,10 @@ func (q *request) carryOut(ctx context.Context) {
 func checkConfirmed(outside []adminapi.OutsideDomain, confirmed []string) error {
 	for _, o := range outside {
 		if !slices.ContainsFunc(confirmed, func(domain string) bool { return strings.EqualFold(domain, o.Domain) }) {
+			if o.Guests {
+				return chat.Refuse(chat.CodeConflict, "nobody was invited: the guests of %s could read all earlier "+
+					"messages of %s; confirm it in the field domains", o.Domain, plain.Count(o.Rooms, "room"))
+			}
 			return chat.Refuse(chat.CodeConflict, "nobody was invited: %s is another domain, whose people could read "+
 				"%s and the directory of users; confirm it in the field domains",
 				o.Domain, plain.Count(o.Rooms, "room"))

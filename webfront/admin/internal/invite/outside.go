@@ -17,6 +17,9 @@ const maxExamples = 5 // rooms of one domain
 
 // outsideDomains says what the invited people of other domains can read in a state that has their accounts.
 func (q *request) outsideDomains(ctx context.Context, st *chat.State) ([]adminapi.OutsideDomain, error) {
+	if q.guests != nil {
+		return q.historiesForGuests(st), nil
+	}
 	people := map[string][]event.Principal{}
 	ownMail := q.ownMailDomains(st)
 	for _, v := range q.invitations {

@@ -44,7 +44,7 @@ func (q *request) plan(ctx context.Context, in *adminapi.Invite) (err error) {
 	if err != nil {
 		return err
 	}
-	continues := q.byMail && continuesQueuedList(scratch, q.out.People, accounts)
+	continues := q.byMail && q.guests == nil && continuesQueuedList(scratch, q.out.People, accounts)
 	lineOf := map[event.Principal]int{}
 	for i := range q.out.People {
 		person := &q.out.People[i]
@@ -53,6 +53,7 @@ func (q *request) plan(ctx context.Context, in *adminapi.Invite) (err error) {
 		}
 		if person.Status == "" {
 			identify(scratch, person, accounts[i])
+			q.separateGuests(scratch, person)
 		}
 		if !person.IsInvited() {
 			continue
@@ -155,6 +156,9 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 	info.Email = cmp.Or(info.Email, person.Address)
 	v.mailbox = directory.Mailbox(info.Email)
 	switch {
+	case q.guests != nil:
+		info.GuestUntil = q.guests.until
+		v.commands = append(v.commands, q.guests.admission(person))
 	case !exists:
 		localPart, _, _ := strings.Cut(person.User.Address(), "@")
 		info.DisplayName, info.Enabled = cmp.Or(person.Name, localPart), true
@@ -187,7 +191,9 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 }
 
 // leadsToProvider reports whether the invitation of an account leads to single sign-on instead of setting a password.
-func (q *request) leadsToProvider(*event.UserInfo) bool { return q.server.SingleSignOn != nil }
+func (q *request) leadsToProvider(account *event.UserInfo) bool {
+	return q.server.SingleSignOn != nil && account.GuestUntil == 0
+}
 
 // isQueuedAlready reports whether the same invitation is owed. It then keeps its place in the queue.
 func (q *request) isQueuedAlready(st *chat.State, v *invitation) bool {

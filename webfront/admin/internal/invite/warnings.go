@@ -11,7 +11,7 @@ import (
 // providerWarnings says where the provider may not send the address of an invited account, by which alone the first
 // sign-in finds it.
 func (q *request) providerWarnings() (warnings []string) {
-	if q.server.SingleSignOn == nil {
+	if q.server.SingleSignOn == nil || q.guests != nil {
 		return nil
 	}
 	isNamedByMailbox := func(v *invitation) bool { return v.User.Address() == v.mailbox }

@@ -225,7 +225,9 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 // posted returns the encoded event for a message. Users who are in the same mentioned groups share it.
 func (p *Stream) posted(st *chat.State, n *hub.Notice, news *notices.Posted) []byte {
 	groups := n.Encoded(hub.Groups, func() (list []byte) {
-		for _, group := range spans.Groups(st.Spans(news.Message.Text, news.Event.By, news.Event.Offset)) {
+		text, e := news.Message.Text, news.Event
+		all := apart.SpansInRoom(st, n.Room, text, e.By, e.At, st.Spans(text, e.By, e.Offset))
+		for _, group := range spans.Groups(all) {
 			list = append(list, group+" "...)
 		}
 		return list

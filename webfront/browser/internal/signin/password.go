@@ -93,6 +93,13 @@ func (s *Service) Identify(
 }
 
 func (g *guess) check(typed string) error {
+	// A refusal of its own for staff would tell anybody which addresses are those of guests.
+	if g.door == event.DoorPage && g.st.HasGuests() && g.st.SingleSignOnOnly() && !g.st.IsGuest(g.user) {
+		if err := g.paused(); err != nil {
+			return err
+		}
+		return g.judge(logins.ErrWrong)
+	}
 	if err := g.CheckWithoutProvider(g.r, g.user, g.door); err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func (t *Ticket) find(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(now) {
 		return in, false
 	}
-	if st.LacksFactor(&in) || in.Door == event.DoorEnrolment {
+	if st.LacksFactor(&in) || in.Door == event.DoorEnrolment || st.CheckGuestDate(in.User, now) != nil {
 		return in, false
 	}
 	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
@@ -107,7 +107,8 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 	}
 	st := s.cfg.Pool.State()
 	in, ok := t.find(st, s.Now())
-	if !ok || (in.Door == event.DoorLink) != link || in.Door == event.DoorPage && st.SingleSignOnOnly() {
+	needsProvider := in.Door == event.DoorPage && st.SingleSignOnOnly() && !st.IsGuest(in.User)
+	if !ok || (in.Door == event.DoorLink) != link || needsProvider {
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	if err := s.cfg.CheckSignOn(ctx, &in); err != nil {

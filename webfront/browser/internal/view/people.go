@@ -19,6 +19,8 @@ type Person struct {
 
 	Picture event.Offset `json:"picture,omitempty"` // the version of the profile picture; 0: there is none
 	Bot     bool         `json:"bot,omitempty"`     // a bot account; see also SenderOf, ActorOf and WithTokenLabel
+
+	Guest bool `json:"guest,omitempty"` // somebody of another organisation, who has only some rooms
 }
 
 // Profile is a person with what colleagues may read about them.
@@ -85,7 +87,10 @@ func WithTokenLabel(st *chat.State, p Person) Person {
 func NamedPerson(st *chat.State, p event.Principal, name string) Person {
 	account, _ := st.User(p)
 	name = cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:")) // administrators have no accounts
-	return Person{Address: p.Address(), Name: name, Picture: st.Profile(p).Picture, Bot: account.Info.Bot}
+	return Person{
+		Address: p.Address(), Name: name, Picture: st.Profile(p).Picture, Bot: account.Info.Bot,
+		Guest: account.Info.GuestUntil != 0,
+	}
 }
 
 // Me is the user who has signed in, with the limits that matter to clients.
@@ -133,6 +138,9 @@ func MeOf(st *chat.State, p event.Principal) Me {
 	own, kept := PasswordsOf(st, p)
 	u, _ := st.User(p)
 	profile, has := ProfileOf(st, p), st.AdminRoles(p)
+	if profile.Guest {
+		l.RoomManagementURL = ""
+	}
 	return Me{
 		Person: profile.Person, Domain: st.Domain(), Direct: st.MayOpenDirect(p), Preferences: preferencesOf(st, p),
 		MessageBytes: l.MessageSizeLimit, FileBytes: l.MaxFileSizeKB << 10, StoryBytes: l.StorySizeLimit,

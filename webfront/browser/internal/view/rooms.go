@@ -71,6 +71,8 @@ type Room struct {
 	MayAdd   bool        `json:"may_add,omitempty"`   // the user may add colleagues
 
 	TopicSpans []spans.Span `json:"topic_spans,omitempty"` // the topic in parts, if it has markup or links
+
+	Guests []string `json:"guests,omitempty"` // the domains of the guests who can read it
 }
 
 // RoomOf returns a room as a user sees it.
@@ -83,16 +85,20 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	if a, ok := st.AddIn(event.AddInID(r.Info.AddIn)); ok && rights.Join {
 		addIn = a.Info
 	}
+	if st.IsGuest(user) {
+		addIn, cat.Info.Name = event.AddInInfo{}, ""
+	}
 	frozen := st.Frozen(r.ID)
-	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen && !r.Info.ReadOnly
+	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen && !r.Info.ReadOnly &&
+		!st.LacksSharedRoom(r)
 	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
 	with, left := Others(st, r, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
 		Folds: Folds(st, r), Folded: r.Folded(read), ReadOnly: r.Info.ReadOnly,
-		TopicSpans: spans.Parse(r.Info.Topic, nil),
-		Everybody:  rights.Join && isForEverybody(st, r), Partner: partnerOf(st, user, with, left),
+		TopicSpans: spans.Parse(r.Info.Topic, nil), Guests: apart.GuestDomains(st, r.ID),
+		Everybody: rights.Join && isForEverybody(st, r), Partner: partnerOf(st, user, with, left),
 		AddInTrusted: addIn.Trusted,
 		MayAdd:       st.Uses(event.Format05) && st.MayAddColleagues(r, user),
 		Seen:         m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),

@@ -245,7 +245,9 @@ function openDoNotDisturb({ state }) {
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
 const passwordItems = (chat) =>
-  chat.offer.provider_only ? [] : [{ name: say("Change password"), icon: "key", run: () => changePassword(chat) }];
+  chat.offer.provider_only && !chat.state.me.guest
+    ? []
+    : [{ name: say("Change password"), icon: "key", run: () => changePassword(chat) }];
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
 export const accountItems = (chat) => [
@@ -254,6 +256,8 @@ export const accountItems = (chat) => [
   compactItem(chat),
   ...passwordItems(chat),
   { name: say("Second factor"), icon: "shield", run: openFactors },
-  { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },
+  ...(chat.state.me.guest
+    ? []
+    : [{ name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) }]),
   { name: say("Sign-ins"), icon: "device", run: signIns },
 ];

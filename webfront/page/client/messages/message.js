@@ -1,6 +1,6 @@
 // How one message looks: one that the server has, and one that is on its way. What its buttons do is up to the caller.
 
-import { botBadge } from "../people/partners.js";
+import { accountBadge, accountKind } from "../people/partners.js";
 import { Attachment } from "../files/attachments.js";
 import { button, el, fill } from "../base/dom.js";
 import { shared } from "../files/files.js";
@@ -61,12 +61,12 @@ export function messageView(m, room, me, on, look, withActions = true) {
     "header",
     {},
     look.follows ? el("strong", {}, m.by.name) : author(m.by),
-    !look.follows && botBadge(m.by),
+    !look.follows && accountBadge(m.by),
     el("a", { href: "#" + room.id + "/" + m.id, title: say("Link to this message") }, time),
     imported && el("small", { title: imported }, icon("archive")),
     m.alert && el("span", { class: "badge warn" }, icon("alert"), say("Important")),
   );
-  const label = [m.by.name, m.by.bot && say("Bot"), m.alert && say("Important"), imported].filter(Boolean).join(", ");
+  const label = [m.by.name, accountKind(m.by), m.alert && say("Important"), imported].filter(Boolean).join(", ");
   const view = el(
     "article",
     { id: "m" + m.id, tabindex: "-1", class: classes.join(" "), "aria-label": label },

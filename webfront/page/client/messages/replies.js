@@ -7,7 +7,7 @@ import { pickEmoji } from "../writing/emoji.js";
 import { fingerprint, hitView, whyGone } from "../search/hits.js";
 import { icon } from "../base/icons.js";
 import { empty, iconButton, initials } from "../base/parts.js";
-import { botBadge } from "../people/partners.js";
+import { accountBadge } from "../people/partners.js";
 import { countReaction, markQuickReactions, quickReactions } from "./quickreactions.js";
 import { askUntilAnswered } from "../server/retry.js";
 import { excerpt } from "../markup/spans.js";
@@ -135,7 +135,7 @@ export function quoteView(line, id) {
     head,
     initials(m.by, "small"),
     el("bdi", {}, m.by.name),
-    botBadge(m.by),
+    accountBadge(m.by),
     " ",
     text,
   );

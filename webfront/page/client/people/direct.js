@@ -2,7 +2,7 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { botBadge, personSummary } from "./partners.js";
+import { accountBadge, personSummary } from "./partners.js";
 import { isAccount } from "./person.js";
 import { dialog, popup, renewPictures } from "../base/parts.js";
 import { People } from "./people.js";
@@ -73,7 +73,7 @@ export function personCard(name, me, write) {
   const view = popup(name, named.name, summary);
   const showProfile = (/** @type {import("../server/api.js").Profile} */ person) => {
     renewPictures(person);
-    summary.children[1].replaceWith(personSummary(person, botBadge(person) ?? dot).children[1]);
+    summary.children[1].replaceWith(personSummary(person, accountBadge(person) ?? dot).children[1]);
     keepInWindow(view);
   };
   if (isAccount(named)) {

@@ -2,7 +2,7 @@
 
 import { ask } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { botBadge } from "./partners.js";
+import { accountBadge } from "./partners.js";
 import { avatar } from "./presence.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { statusView } from "./userstatus.js";
@@ -68,5 +68,5 @@ function personRow(chat, person) {
   const attributes = { "aria-label": say("Message to {0}", person.name) };
   const write =
     me.direct && person.address !== me.address && button(say("Message"), () => chat.writeTo(person), attributes);
-  return el("li", {}, avatar(person), about, botBadge(person), write);
+  return el("li", {}, avatar(person), about, accountBadge(person), write);
 }

@@ -19,15 +19,25 @@ export const allHaveLeft = (room) => Boolean(room.left) && room.left?.length ===
 
 /** @param {Room} room @returns {string} what the user must know before writing there */
 export const leaverNotice = (room) =>
-  (room.left ?? []).map((p) => say("{0} has left the company, and will not read new messages.", p.name)).join(" ");
+  (room.left ?? [])
+    .map((p) =>
+      p.guest
+        ? say("The guest access of {0} has ended.", p.name)
+        : say("{0} has left the company, and will not read new messages.", p.name),
+    )
+    .join(" ");
 
 /** @param {Room} room @param {Person} person @returns the person's presence in words, or that they have left */
 export function partnerStatus(room, person) {
-  return hasLeft(room, person) ? leftBadge() : (botBadge(person) ?? presenceDot(person.address, "labelled"));
+  return hasLeft(room, person) ? leftBadge() : (accountBadge(person) ?? presenceDot(person.address, "labelled"));
 }
 
+/** @param {Person} person @returns what kind of account it is, unless it is a colleague's */
+export const accountKind = (person) => (person.guest ? say("Guest") : person.bot ? say("Bot") : "");
+
 /** @param {Person} person */
-export const botBadge = (person) => (person.bot ? el("span", { class: "badge" }, say("Bot")) : null);
+export const accountBadge = (person) =>
+  accountKind(person) ? el("span", { class: person.guest ? "badge warn" : "badge" }, accountKind(person)) : null;
 
 export const leftBadge = () => el("span", { class: "badge left" }, say("Has left"));
 

@@ -105,6 +105,7 @@ export class People {
         attributes,
         sign,
         el("bdi", { class: "cut" }, p.name),
+        p.guest && el("span", { class: "badge warn" }, say("Guest")),
         el("small", { class: "cut dim" }, group ? say("Group") : p.address),
       );
     });

@@ -4,7 +4,7 @@ import { ask, roomPath } from "../server/api.js";
 import { setupButtons } from "../messages/dividers.js";
 import { el, renew } from "../base/dom.js";
 import { roomKind } from "./header.js";
-import { botBadge, hasLeft, leftBadge, onlyPartner, partnerStatus, personSummary } from "../people/partners.js";
+import { accountBadge, hasLeft, leftBadge, onlyPartner, partnerStatus, personSummary } from "../people/partners.js";
 import { initials } from "../base/parts.js";
 import { avatar } from "../people/presence.js";
 import { drawn } from "../markup/spans.js";
@@ -34,7 +34,7 @@ function row(p, room) {
   if (hasLeft(room, p)) {
     return el("li", {}, initials(p, "small"), name, leftBadge());
   }
-  return el("li", {}, avatar(p, "small"), name, botBadge(p), role && el("span", { class: "badge" }, role));
+  return el("li", {}, avatar(p, "small"), name, accountBadge(p), role && el("span", { class: "badge" }, role));
 }
 
 /** @param {Room} room a direct conversation @param {Member} me @returns its other person, or else all its people */

@@ -63,7 +63,7 @@ export function browseView(chat) {
     "div",
     { class: "choices" },
     box,
-    button(say("Create room"), () => editOrCreateRoom(chat, null)),
+    !chat.state.me.guest && button(say("Create room"), () => editOrCreateRoom(chat, null)),
   );
   return {
     title: say("Browse rooms"),

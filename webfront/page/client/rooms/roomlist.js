@@ -78,7 +78,8 @@ export class RoomList {
     this.invite = mayInvite && entry("plus", say("Invite people"), { type: "button", onclick: invite });
     this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
-    this.links = el("div", { class: "list-links" }, this.saved, this.browse, this.directory, this.invite);
+    const forStaff = chat.state.me.guest ? [] : [this.browse, this.directory, this.invite];
+    this.links = el("div", { class: "list-links" }, this.saved, ...forStaff);
     this.#addSection("waiting", "", say("Unread direct messages")).items.ariaLabel = say("Direct messages");
     this.#addSection("favourites", "favourites", say("Favourites"));
     this.rooms = this.#addSection("rooms", "rooms", say("Rooms"));
@@ -88,7 +89,7 @@ export class RoomList {
       type: "button",
       onclick: () => editOrCreateRoom(chat, null),
     });
-    this.rooms.view.append(createRoom, this.newSection);
+    this.rooms.view.append(...(chat.state.me.guest ? [] : [createRoom]), this.newSection);
     for (const part of [this.rooms, this.#addSection("direct", "direct", say("Direct messages"))]) {
       part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(chat, room, "")));
     }

@@ -3,7 +3,7 @@
 import { ask, Refusal, roomPath } from "../server/api.js";
 import { sendForm } from "../server/contentpolicy.js";
 import { button, el, fill } from "../base/dom.js";
-import { dialog } from "../base/parts.js";
+import { dialog, sure } from "../base/parts.js";
 import { People } from "../people/people.js";
 import { compare, say } from "../languages/words.js";
 import { confirmDiscard } from "../base/confirmdiscard.js";
@@ -13,8 +13,8 @@ import { confirmDiscard } from "../base/confirmdiscard.js";
  * @typedef {{principal: string, kind: string, name: string}} Who
  * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
  *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number,
- *   group_mentions: boolean, add_in: string}} Details
- * @typedef {{id: string, name: string}} Choice a category or an add-in
+ *   group_mentions: boolean, add_in: string, for_guests?: boolean}} Details
+ * @typedef {{id: string, name: string, guests?: boolean}} Choice a category or an add-in
  */
 
 /** @param {string} text @param {HTMLElement} field */
@@ -79,6 +79,19 @@ function fields(me, places, addIns, old) {
     ...places.map((p) => el("option", { value: p.id, selected: p.id === old?.category_id }, p.name)),
   );
   const privacy = privacies(old?.privacy ?? "closed");
+  const forGuests = el(
+    "p",
+    { class: "dim" },
+    say("This category is for rooms with guests, which are always secret."),
+    " ",
+    say("For a new guest, give an administrator the guest's mail address, this room and an end date."),
+  );
+  const showPrivacy = () => {
+    privacy.hidden = places.some((p) => p.id === place.value && p.guests);
+    forGuests.hidden = !privacy.hidden;
+  };
+  place.addEventListener("change", showPrivacy);
+  showPrivacy();
   const auditorium = checkbox(old?.type === "auditorium");
   const invited = checkbox(old?.invitations !== "false");
   const groups = checkbox(old?.group_mentions !== false);
@@ -117,7 +130,7 @@ function fields(me, places, addIns, old) {
           description: about.value.replace(/\s+/gu, " "),
           topic: topic.value,
           category: place.value,
-          privacy: privacy.querySelector(":checked")?.getAttribute("value"),
+          privacy: privacy.hidden ? "secret" : privacy.querySelector(":checked")?.getAttribute("value"),
           type: auditorium.checked ? "auditorium" : "normal",
           members: { set: members.addresses },
           managers: { set: managers.addresses },
@@ -128,7 +141,8 @@ function fields(me, places, addIns, old) {
           ...(old && { disabled: disabled.checked, revision: old.revision }),
         }
       : null;
-  return { body: [label(say("Name"), name), places.length > 1 && category, privacy, members.view, rest], read };
+  const body = [label(say("Name"), name), places.length > 1 && category, privacy, forGuests, members.view, rest];
+  return { body, read };
 }
 
 /**
@@ -146,7 +160,7 @@ export async function editRoom(me, id, field) {
     id ? ask("GET", roomPath(id)) : null,
   ]);
   if (old && !places.some((p) => p.id === old.category_id)) {
-    places.unshift({ id: old.category_id, name: old.category });
+    places.unshift({ id: old.category_id, name: old.category, guests: old.for_guests });
   }
   if (places.length === 0) {
     throw new Error(say("You may not create rooms in any category. Ask an administrator."));
@@ -158,7 +172,7 @@ export async function editRoom(me, id, field) {
       try {
         const change = await read();
         if (change) {
-          const room = await (old ? sendForm("PATCH", roomPath(old.id), change) : sendForm("POST", "/rooms", change));
+          const room = await (old ? saveRoom(old.id, change) : sendForm("POST", "/rooms", change));
           view.close();
           done(room);
           if (room?.less_covered) {
@@ -187,6 +201,23 @@ export async function editRoom(me, id, field) {
   });
 }
 
+/**
+ * saveRoom asks the manager before a new guest gets the room's earlier messages.
+ * @param {string} id @param {object} change
+ */
+async function saveRoom(id, change) {
+  try {
+    return await sendForm("PATCH", roomPath(id), change);
+  } catch (e) {
+    const detail = say("Guests can read all earlier messages and files of this room.");
+    const isWarning = e instanceof Refusal && e.rule === "G7";
+    if (isWarning && (await sure(say("Add guests to this room?"), say("Add guests"), { detail, danger: true }))) {
+      return sendForm("PATCH", roomPath(id) + "?share_history=true", change);
+    }
+    throw e;
+  }
+}
+
 /** warnOfCoverage tells a manager that moving a room has lowered its compliance coverage. */
 function warnOfCoverage() {
   const text = say("The new category protects the room's messages less. Tell your compliance team.");
@@ -204,6 +235,9 @@ function refused(e, me) {
   }
   const who = e.principal.replace(/^sip:/u, "").replace("@" + me.domain, "");
   const reasons = {
+    G3: say("A room with guests must be secret, name its members, and have no guest as a manager."),
+    G6: say("{0} would be in rooms on both sides of an information barrier.", who),
+    G7: say("Guests can read all earlier messages and files of this room."),
     R1: say("{0} has no access to this category.", who),
     R5: say("{0} is a presenter and must be a member too.", who),
     R13: say("Somebody else has changed the room. Close this form and open it again."),

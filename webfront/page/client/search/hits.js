@@ -1,6 +1,6 @@
 // A message apart from its conversation: a search result, a mention, a pin, a saved message or the preview of a link.
 
-import { botBadge } from "../people/partners.js";
+import { accountBadge } from "../people/partners.js";
 import { questionView } from "./questions.js";
 import { el } from "../base/dom.js";
 import { shared } from "../files/files.js";
@@ -58,7 +58,7 @@ export function messageCard({ room: id, name, message: m, excerpts = [] }, look 
     "a",
     { href: address, class: "head", onclick: () => (opened = { address, words }), ...opensThread },
     el("strong", { dir: "auto" }, m.by.name),
-    botBadge(m.by),
+    accountBadge(m.by),
     name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
     el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
     m.importer && el("small", {}, say("imported by {0}", m.importer.name)),

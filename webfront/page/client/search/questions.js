@@ -3,7 +3,7 @@
 import { el, renew } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { excerpt } from "../markup/spans.js";
-import { botBadge } from "../people/partners.js";
+import { accountBadge } from "../people/partners.js";
 import { say } from "../languages/words.js";
 
 /** @type {import("../messages/linked.js").LinkedMessages | null} of the user who is signed in */
@@ -20,7 +20,7 @@ function drawQuestion(view) {
   const head = [icon("reply"), el("span", { class: "unseen" }, say("Reply to") + " ")];
   if (question && !question.erased && !question.withdrawn) {
     const words = question.title || excerpt(question) || question.files?.[0]?.name;
-    const author = [el("bdi", {}, question.by.name), botBadge(question.by) ?? []].flat();
+    const author = [el("bdi", {}, question.by.name), accountBadge(question.by) ?? []].flat();
     const edited = question.edited ? [el("span", { class: "badge warn" }, say("Edited"))] : [];
     renew(view, ...head, ...author, el("bdi", { class: "cut" }, words), ...edited);
   } else {

@@ -30,6 +30,7 @@ const known = () => {
     R12: say("This name is taken. Choose another one."),
     R15: say("You may not use this chat. Ask an administrator."),
     R16: say("This message can no longer be edited or deleted."),
+    G4: say("Guests can talk only to people who share a room with them."),
     R20: say("Your organisation does not allow this direct conversation."),
     R18: say("You cannot react to this message. It is gone, or has too many reactions."),
     R19: say("The pin cannot be changed. The message is gone, or the room has too many pins."),

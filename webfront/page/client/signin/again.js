@@ -118,7 +118,8 @@ function askForCredentials(offer, me, why) {
     }
     await follow().catch(report);
   };
-  const provider = offer.provider ? providerLink(offer) : null;
+  const providerOnly = offer.provider_only && !me.guest;
+  const provider = offer.provider && !me.guest ? providerLink(offer) : null;
   provider?.addEventListener("click", () => {
     watching ||= setInterval(() => follow().catch(report), 1000);
   });
@@ -128,14 +129,14 @@ function askForCredentials(offer, me, why) {
     el("p", {}, why),
     provider,
     offer.kerberos && button(say("Sign in as the user of this computer"), useTicket),
-    !offer.provider_only && field(say("Address"), who),
-    !offer.provider_only && field(say("Password"), password),
+    !providerOnly && field(say("Address"), who),
+    !providerOnly && field(say("Password"), password),
     said,
   );
   const cancel = button(say("Cancel"), () => view.close());
-  const go = el("button", { type: "submit", class: "main", hidden: offer.provider_only }, say("Sign in"));
+  const go = el("button", { type: "submit", class: "main", hidden: providerOnly }, say("Sign in"));
   const view = dialog(say("Sign in again"), [body], [cancel, go], { onsubmit: () => submit() });
-  (offer.provider_only ? provider : password)?.focus();
+  (providerOnly ? provider : password)?.focus();
   return new Promise((done) => {
     view.addEventListener("close", () => {
       clearInterval(watching);

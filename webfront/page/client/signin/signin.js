@@ -12,7 +12,7 @@ import { say } from "../languages/words.js";
 /** @typedef {{domain: string, organisation?: string, me?: import("../server/api.js").Me,
  *   users?: import("../server/api.js").Person[],
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
- *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean, provider_only?: boolean,
+ *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean, provider_only?: boolean, guests?: boolean,
  *   mail?: boolean, missed_mail?: boolean, console?: string, client?: string, sign_out_stops?: string[],
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
@@ -179,6 +179,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
           computer,
           elsewhere,
           !offer.provider_only && form,
+          offer.guests && el("details", {}, el("summary", {}, say("Sign in as a guest")), form),
           otherPools(offer.other_pools),
           others.length > 0 &&
             el(

@@ -4,7 +4,7 @@ import { ask } from "../server/api.js";
 import { button, el, fill, renew } from "../base/dom.js";
 import { empty, iconButton, initials } from "../base/parts.js";
 import { firstWords, newReplies, replyCount, shortTime } from "../messages/replies.js";
-import { botBadge } from "../people/partners.js";
+import { accountBadge } from "../people/partners.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { say } from "../languages/words.js";
 
@@ -126,7 +126,7 @@ function link(room, root, ...content) {
 function line(m) {
   const author = el("strong", { dir: "auto" }, m.by.name);
   const words = el("bdi", { class: "cut" }, firstWords(m));
-  return el("p", {}, initials(m.by, "small"), author, botBadge(m.by), " ", words);
+  return el("p", {}, initials(m.by, "small"), author, accountBadge(m.by), " ", words);
 }
 
 /** @param {import("../shell/chat.js").Chat} chat @param {Listed} thread */

@@ -115,7 +115,8 @@ export class Composer {
     this.tooLong = el("span", { class: "grow" }, say("This text is too long."));
     this.longBar = el("p", { class: "editing", hidden: true }, this.tooLong, this.asStory, this.asFile);
     const { replyBar, title, alertButton, storyButton } = this.extras;
-    const bars = [this.lostDraft.view, this.editBar, replyBar, this.paste.view, this.longBar];
+    this.guestBar = el("p", { class: "editing guests", role: "status", hidden: true });
+    const bars = [this.guestBar, this.lostDraft.view, this.editBar, replyBar, this.paste.view, this.longBar];
     const above = [this.mentioned.view, ...bars, this.suggestions.view, this.files, pick, title];
     const buttons = [...this.tools, this.attachButton, this.moreButton, alertButton, storyButton, this.sendButton];
     this.view = el("form", { class: "composer" }, ...above, this.box, el("div", { class: "buttons" }, ...buttons));
@@ -196,6 +197,12 @@ export class Composer {
     const invitation = this.thread ? say("Reply in the thread") : say("Message to {0}", room.name);
     const archived = room.read_only && say("This room is archived");
     this.box.placeholder = may ? invitation : frozen || archived || whyNot;
+    const domains = this.state.me.guest ? "" : (room.guests ?? []).join(", ");
+    const readers = domains && say("Guests of {0} read this room", domains);
+    this.guestBar.hidden = !readers;
+    if (this.guestBar.textContent !== readers) {
+      this.guestBar.textContent = readers; // only a change is announced
+    }
     this.extras.roomChoice.hidden = !may || !room.folds || Boolean(this.edit);
     this.attachButton.hidden = !may || !room.files || Boolean(this.edit);
     [...this.tools, this.sendButton].forEach((b) => (b.hidden = !may));

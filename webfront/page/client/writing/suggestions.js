@@ -1,5 +1,6 @@
 // Suggestions while the user types: people after an @, rooms after a #, and emoji after a colon.
 
+import { accountKind } from "../people/partners.js";
 import { ask, roomPath } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
 import { findEmoji, loadEmoji } from "./emoji.js";
@@ -47,7 +48,7 @@ function person(p, { me }) {
     return { key: text, text, sign: icon("users"), name: text, hint };
   }
   const key = mentionByAddress(p, me);
-  const hint = [key, p.bot && say("Bot"), p.title].filter(Boolean).join(" · ");
+  const hint = [key, accountKind(p), p.title].filter(Boolean).join(" · ");
   const warning = p.outside ? say("{0} cannot read this room, and is not told.", p.name) : undefined;
   return { key, text: p.mention ?? key, sign: initials(p, "small"), name: p.name, hint, warning, person: p };
 }

@@ -115,15 +115,20 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		return e.units()
 	case exportformat.RowUser:
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
-			i := u.Info
+			i, guestUntil := u.Info, ""
+			if i.GuestUntil != 0 {
+				guestUntil = i.GuestUntil.String()
+			}
 			return exportformat.User{Row: exportformat.RowUser, User: u.URI, DisplayName: i.DisplayName, Email: i.Email, Enabled: i.Active(), Unit: i.Unit, Name: i.Name,
 				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, Title: i.Title, Bot: i.Bot,
-				ID: e.exportedID(u.URI)}
+				ID: e.exportedID(u.URI), GuestUntil: guestUntil}
 		})
 	case exportformat.RowFormerAddress:
 		return e.formerAddresses(ctx)
 	case exportformat.RowGroup:
-		return putAll(e.w, kind, d.Groups(), func(g directory.Group) any {
+		isBuiltIn := func(g directory.Group) bool { return event.GroupPrincipal(g.ID) == chat.AllGuests }
+		groups := slices.DeleteFunc(slices.Collect(d.Groups()), isBuiltIn)
+		return putAll(e.w, kind, slices.Values(groups), func(g directory.Group) any {
 			i := g.Info
 			return exportformat.Group{
 				Row: exportformat.RowGroup, ID: g.ID, Name: i.Name, Description: i.Description, Email: i.Email,

@@ -13,6 +13,7 @@ func (p *pass) category(s *chat.State, v *exportformat.Category) (chat.Command, 
 	if !ok && p.overwrites() {
 		old, ok = p.replacedCategory(s, v)
 	}
+	old.Info = exportformat.WithoutGuestGroup(old.Info)
 	info := exportformat.CategoryInfo(v, old.Info, &p.ids)
 	info.Name = p.freeName(exportformat.RowCategory, v.Name, isOtherCategory(s, old.ID))
 	switch {

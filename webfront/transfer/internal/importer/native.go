@@ -258,7 +258,8 @@ func (p *pass) decide(s *chat.State, origin chat.Origin, c chat.Command) (chat.D
 // describeReaders says who may read an open room.
 func describeReaders(s *chat.State, room *chat.Room) string {
 	category, _ := s.Category(room.Info.Category)
-	if slices.Contains(category.Info.Allowed, chat.Everyone) && len(category.Info.Denied) == 0 {
+	if slices.Contains(category.Info.Allowed, chat.Everyone) &&
+		len(exportformat.WithoutGuestGroup(category.Info).Denied) == 0 {
 		return "everybody with an account"
 	}
 	return "everybody whom the category " + category.Info.Name + " admits"

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -63,6 +64,11 @@ func (d *directoryRows) user(p *pass, line uint32, v *exportformat.User) {
 	}
 	if row := &d.rows[len(d.rows)-1]; v.Bot { // a file without the mark does not take it away
 		row.Bot, row.Has = true, row.Has|bulk.HasBot
+	}
+	if row := &d.rows[len(d.rows)-1]; v.GuestUntil != "" {
+		row.GuestUntil, _ = objects.ParseTime("guest_until", v.GuestUntil)
+		row.GuestUntil = cmp.Or(row.GuestUntil, -1) // the rules refuse that, and name the row; 0 would make a colleague
+		row.Has |= bulk.HasGuestUntil
 	}
 }
 

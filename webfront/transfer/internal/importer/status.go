@@ -65,7 +65,8 @@ func (p *pass) noteNewAccounts() {
 // status looks at a guest or a deactivated person. The pool has the file's accounts and categories by then.
 func (p *pass) status(s *chat.State, v *exportformat.Status) {
 	account := p.ids.Principal(v.User)
-	if v.Guest && p.dry && p.accounts.active[account] && p.accounts.admittedGuests[account] == nil {
+	if v.Guest && p.dry && p.accounts.active[account] && p.accounts.admittedGuests[account] == nil &&
+		!s.IsGuest(account) {
 		p.accounts.admittedGuests[account] = categoriesOpenTo(s, account)
 	}
 	if !v.Deactivated {

@@ -20,7 +20,7 @@ import (
 // CheckNameless returns why a user may not enter their own name, or nil.
 func CheckNameless(s *state.State, user event.Principal) error {
 	switch u := s.Dir.User(user); {
-	case u == nil || hasName(s, u) || u.Info.Bot:
+	case u == nil || hasName(s, u) || u.Info.Bot || u.Info.GuestUntil != 0:
 		return refusal.Refuse(refusal.CodeForbidden, "only an administrator can change your name")
 	case u.Info.Origin.Directory != "":
 		return refusal.Refuse(refusal.CodeForbidden, "your name comes from the directory: ask an administrator")

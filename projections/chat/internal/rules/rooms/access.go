@@ -77,6 +77,9 @@ func (d Decider) checkRoleHasEffect(id event.RoomID, info *event.RoomInfo, cat *
 	roles map[event.Principal]event.Role) *refusal.Refusal {
 	var buf [state.ReachHint]directory.Ref
 	switch {
+	case !cat.Info.Guests && d.State.IsGuest(a.Principal):
+		const text = "%s is a guest, and guests can be members only of the rooms of a guest category"
+		return refusal.InRoom(id, refusal.CodeForbidden, text, a.Principal.Address()).Breaks("R1", a.Principal)
 	case !cat.Covers(a.Principal, d.State.Dir.ReachOf(a.Principal, buf[:0])):
 		return outside(id, cat, a.Principal, d.State.Dir.ReachOf(a.Principal, nil))
 	case a.Role&event.RolePresenter == 0:

@@ -32,6 +32,7 @@ type RemoveCategory struct {
 }
 
 func (d Decider) checkCategory(id event.CategoryID, info *event.CategoryInfo) error {
+	*info = d.State.WithGuestEntry(*info)
 	info.Name = strings.TrimSpace(info.Name)
 	if err := rules.CheckTitle("category", info.Name, rules.MaxNameCharacters); err != nil {
 		return refusal.AsRefusal(err).InField("name")

@@ -32,6 +32,7 @@ func (m *ChangeRoom) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Revision)
 	c.Bool(5, &m.Restores)
 	c.Bool(6, &m.Imported)
+	c.Bool(7, &m.SharesHistory)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -36,6 +36,9 @@ func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 	if len(people) < 2 || len(people) > MaxDirect {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "a direct conversation has 2 to %d people; for more, create a room", MaxDirect)
 	}
+	if err := d.checkSharedRooms(people); err != nil {
+		return rules.Decision{}, err
+	}
 	var access []event.Access
 	for _, p := range people {
 		if !d.State.Enabled(p) {
@@ -60,6 +63,21 @@ func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 	out, err := d.One(id, &event.RoomCreated{Info: info, Access: access}, rules.Result{Room: id})
 	out.Events = d.invite(out.Events, id, &info, cat, access)
 	return out, err
+}
+
+// checkSharedRooms refuses a conversation in which a guest would meet a stranger. A guest gets the same answer for
+// unknown and hidden people.
+func (d Decider) checkSharedRooms(people []event.Principal) error {
+	if d.State.StrangerToGuest(people) == "" {
+		return nil
+	}
+	const text = "cannot begin the conversation: a guest can talk only to people who share a room with them"
+	return refusal.Refuse(refusal.CodeForbidden, text).Breaks(state.RuleGuestConversation, d.By)
+}
+
+func refuseWithoutSharedRoom(what string, r *state.Room) *refusal.Refusal {
+	const text = "cannot %s: the conversation has ended, because its guest no longer shares a room with the others"
+	return refusal.InRoom(r.ID, refusal.CodeForbidden, text, what).Breaks(state.RuleGuestConversation, "")
 }
 
 // noDirect refuses people who have no category together, and names one who has none with the caller.

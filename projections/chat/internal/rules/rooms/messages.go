@@ -177,6 +177,9 @@ func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
 	if r.Info.ReadOnly {
 		return refuseReadOnly(what, r)
 	}
+	if d.State.LacksSharedRoom(r) {
+		return refuseWithoutSharedRoom(what, r)
+	}
 	if r.Info.Direct != 0 {
 		return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: the category no longer allows direct conversations", what).Breaks(RuleDirect, d.By)
 	}

@@ -89,6 +89,8 @@ func (d Decider) annotating(what, rule string, room event.RoomID, to *Target) (s
 		err = d.Frozen(what, r)
 	case r.Info.ReadOnly:
 		err = refuseReadOnly(what, r)
+	case d.State.LacksSharedRoom(r):
+		err = refuseWithoutSharedRoom(what, r)
 	case !d.State.Joined(room, d.By, d.Endpoint, d.Node):
 		err = refusal.InRoom(room, refusal.CodeNotJoined, "cannot %s: %s is not in room %s; join it first", what, d.By, room).Breaks(rule, d.By)
 	case !cat.Info.ChatHistory:

@@ -31,6 +31,9 @@ type ChangeRoom struct {
 	Revision event.Offset   `wire:"4"`
 	Restores bool           `wire:"5"` // as in CreateRoom
 	Imported bool           `wire:"6"` // as in CreateRoom
+
+	// SharesHistory says that the manager knows that new guests can read the room's earlier messages.
+	SharesHistory bool `wire:"7"`
 }
 
 // RemoveRoom removes a room with its messages.
@@ -127,6 +130,9 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot create the room: there is already one with the id %s", id)
 	}
 	info.Type = Or(info.Type, event.RoomNormal)
+	if cat.Info.Guests {
+		info.Privacy = Or(info.Privacy, event.PrivacySecret)
+	}
 	info.Privacy = Or(info.Privacy, event.PrivacyClosed)
 	info.Invitations = Or(info.Invitations, event.InvitationsInherit)
 	if err := d.checkDirect(id, nil, &info, c.Access); err != nil {
@@ -222,6 +228,9 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	if err := d.checkAccess(c.ID, &info, cat, c.Access, c.Restores); err != nil {
 		return rules.Decision{}, err
 	}
+	if err := d.checkHistoryWarning(c); err != nil {
+		return rules.Decision{}, err
+	}
 	roles := make(map[event.Principal]event.Role, len(c.Access))
 	for _, a := range c.Access {
 		roles[a.Principal] = a.Role
@@ -243,6 +252,23 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 		out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
 	}
 	return out, err
+}
+
+// RuleGuestHistory is the rule that a manager is warned before a guest gets a room's earlier messages.
+const RuleGuestHistory = "G7"
+
+func (d Decider) checkHistoryWarning(c *ChangeRoom) error {
+	if d.Trusted || c.SharesHistory || d.State.LastMessage(c.ID) == 0 {
+		return nil
+	}
+	for _, a := range c.Access {
+		if a.Role&^d.State.Role(c.ID, a.Principal)&event.RoleMember != 0 && d.State.IsGuest(a.Principal) {
+			const text = "%s is a guest, and could read all earlier messages of the room; confirm that in the web client"
+			return refusal.InRoom(c.ID, refusal.CodeConflict, text, a.Principal.Address()).
+				Breaks(RuleGuestHistory, a.Principal)
+		}
+	}
+	return nil
 }
 
 // RuleManager is the rule that users cannot leave a room without a manager.

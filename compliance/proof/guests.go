@@ -1,0 +1,33 @@
+package proof
+
+import (
+	"crypto/sha256"
+
+	"parley/internal/export/guestlist"
+	"parley/log/event"
+)
+
+// checkGuestFile compares the list of guests with the signed one in proof.json.
+func (v *verifier) checkGuestFile(want map[string]bool) error {
+	if v.proof.Case == nil || len(v.proof.Case.Guests) == 0 {
+		return nil
+	}
+	want[guestlist.File] = true
+	sum := sha256.Sum256(guestlist.Of(v.proof.Case.Guests).CSV())
+	return v.file(guestlist.File, sum[:], unknownSize)
+}
+
+// checkGuestAuthor compares the list of guests with what the events say about the author of a selected message. A
+// selection lacks those events, and a case for an earlier verifier has no list.
+func (c *comparison) checkGuestAuthor(e *event.Head) {
+	if c.vouched != nil || c.show != nil || c.proof.Format != formatCase6 || e.Kind() != event.KindPosted {
+		return
+	}
+	if c.guests == nil {
+		c.guests = guestlist.Of(c.proof.Case.Guests)
+	}
+	if c.scene.IsGuest(e.By) != c.guests.Has(e.By, e.Room, e.Offset) && !c.hasWrongGuest {
+		c.hasWrongGuest = true
+		c.find(guestlist.File, "contradicts the audit log about whether the author of event %d is a guest", e.Offset)
+	}
+}
