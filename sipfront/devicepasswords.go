@@ -66,6 +66,7 @@ func (in *signIn) suspendableCredential(st *chat.State) (credential chat.SignedI
 }
 
 // checkCredentials ends the sign-ins whose credential has stopped working, and warns those whose credential soon will.
+// The same round shows a new notice of monitoring.
 func (f *Front) checkCredentials(now time.Time) {
 	all := f.signIns.where(func(*signIn) bool { return true })
 	st := f.backend.State() // afterwards, so that it has the credential of each
@@ -73,6 +74,7 @@ func (f *Front) checkCredentials(now time.Time) {
 		if in.lostCredential(st, now) {
 			f.revokeForCredential(in, st, now)
 		} else {
+			f.showMonitoringNotice(in, st)
 			f.warnOfSuspension(in, st, now)
 		}
 	}

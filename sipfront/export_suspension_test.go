@@ -15,11 +15,11 @@ func (f *Front) CheckRequestsLater(by time.Duration) { f.clockAhead.Store(int64(
 
 // RememberedWarnings warns some devices of one user, and returns how many of them the node remembers.
 func RememberedWarnings(devices int) int {
-	var warnings signOnWarnings
+	var warnings deviceMemory[event.Time]
 	for i := range devices {
-		warnings.add(warnedDevice{endpoint: event.Endpoint(strconv.Itoa(i))}, 1)
+		warnings.set(warnedDevice{endpoint: event.Endpoint(strconv.Itoa(i))}, 1)
 	}
-	return len(warnings.ends)
+	return len(warnings.told)
 }
 
 // MaxSuspensions bounds the tables of suspended and of warned devices.

@@ -84,8 +84,10 @@ type Front struct {
 
 	deviceChecks   rate.Sometimes
 	suspensions    suspensions
-	signOnWarnings signOnWarnings
-	clockAhead     atomic.Int64 // nanoseconds by which tests move the check of a request's sign-in into the future
+	signOnWarnings deviceMemory[event.Time]   // the end of a single sign-on
+	noticesShown   deviceMemory[event.Offset] // the version of the notice of monitoring
+
+	clockAhead atomic.Int64 // nanoseconds by which tests move the check of a request's sign-in into the future
 
 	sweeping panics.PlainMutex
 	udpMu    panics.Mutex

@@ -77,6 +77,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	c.aimAll(m)
 	if len(wanted) > 0 { // without a contact it is only a query
 		c.bindMessenger(m)
+		c.front.showMonitoringNotice(c.in, st)
 		c.front.warnOfSuspension(c.in, st, now)
 	}
 	if len(wanted) > 0 && ordinary(m) {

@@ -36,8 +36,9 @@ type signIn struct {
 
 	explanations im.Allowance // for the windows of rooms
 
-	displayed receipts.Displayed
-	warnedOf  atomic.Int64 // the end of the single sign-on of which it was sent a warning
+	displayed  receipts.Displayed
+	warnedOf   atomic.Int64  // the end of the single sign-on of which it was sent a warning
+	noticeSent atomic.Uint64 // the version of the notice of monitoring
 
 	due       atomic.Bool  // the log lacks it, and no command is on its way
 	mu        panics.Mutex // orders the commands that record its start and its end

@@ -16,10 +16,10 @@ import (
 // is left, so each renewal gives a slightly different end.
 const sameEndWithin = 15 * time.Second
 
-// signOnWarnings remembers of which end of a single sign-on each device was last warned, beyond its connection.
-type signOnWarnings struct {
+// deviceMemory remembers what each device was last told, beyond its connection.
+type deviceMemory[V any] struct {
 	mu   panics.Mutex
-	ends map[warnedDevice]event.Time
+	told map[warnedDevice]V
 }
 
 // A warnedDevice has its password too, because phones behind one router can share an endpoint.
@@ -29,20 +29,19 @@ type warnedDevice struct {
 	password event.SignInID
 }
 
-// has reports whether a device has accepted a warning of an end.
-func (w *signOnWarnings) has(device warnedDevice, ends event.Time) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return isSameEnd(w.ends[device], ends)
+func (m *deviceMemory[V]) get(device warnedDevice) V {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.told[device]
 }
 
-func (w *signOnWarnings) add(device warnedDevice, ends event.Time) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.ends == nil || len(w.ends) >= maxSuspensions {
-		w.ends = map[warnedDevice]event.Time{}
+func (m *deviceMemory[V]) set(device warnedDevice, told V) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.told == nil || len(m.told) >= maxSuspensions {
+		m.told = map[warnedDevice]V{}
 	}
-	w.ends[device] = ends
+	m.told[device] = told
 }
 
 func isSameEnd(a, b event.Time) bool { return time.Duration(a-b).Abs() <= sameEndWithin }
@@ -62,12 +61,12 @@ func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
 		return
 	}
 	device := warnedDevice{in.user, g.endpoint, credential.SignIn}
-	if f.signOnWarnings.has(device, ends) || isSameEnd(event.Time(in.warnedOf.Swap(int64(ends))), ends) {
+	if isSameEnd(f.signOnWarnings.get(device), ends) || isSameEnd(event.Time(in.warnedOf.Swap(int64(ends))), ends) {
 		return
 	}
 	warning := "This device will be signed out on " + ends.UTC().Format("2006-01-02 15:04 UTC") +
 		", when your single sign-on ends. To prevent that, sign in again in " + f.webClient()
-	g.Warn(warning, func() { f.signOnWarnings.add(device, ends) })
+	g.Warn(warning, func() { f.signOnWarnings.set(device, ends) })
 }
 
 // suspended reports whether nothing but a suspension keeps the device of a sign-in out.

@@ -3,9 +3,11 @@ package chat
 import (
 	"iter"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/barriers"
+	"parley/projections/chat/internal/rules/accounts"
 )
 
 // MappedGroups returns the groups that follow the single sign-on provider's groups claim, by id.
@@ -15,6 +17,17 @@ func (s *State) MappedGroups() iter.Seq[directory.Group] { return s.state.Mapped
 func (s *State) ClaimIsNews(user event.Principal, values []string) bool {
 	return s.state.ClaimIsNews(user, values)
 }
+
+// ClaimNeedsEvent reports whether a groups claim differs from what the pool knows of a user.
+func (s *State) ClaimNeedsEvent(user event.Principal, claim chatcmd.GroupsClaim) bool {
+	return accounts.ClaimNeedsEvent(&s.state, user, claim)
+}
+
+// ClaimForm returns how the provider has sent the groups claim of an account. It is zero if that is not known.
+func (s *State) ClaimForm(user event.Principal) event.ClaimForm { return s.state.ClaimForm(user) }
+
+// ClaimWasMissing reports whether the provider's last change of an account's groups followed from a missing claim.
+func (s *State) ClaimWasMissing(user event.Principal) bool { return s.state.ClaimWasMissing(user) }
 
 // WaitingChanges returns the changes from the groups claim of an account that wait for an administrator.
 func (s *State) WaitingChanges(user event.Principal) event.WaitingChanges {

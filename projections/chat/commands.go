@@ -142,6 +142,8 @@ var commands = []row{
 	command(107, users(roles.ActAsUser), accounts.Decider.IssueDevicePassword),
 	command(108, admins(roles.AdminChange), accounts.Decider.SetDeviceRule),
 	command(115, admins(roles.UserChange), accounts.Decider.AcceptGroups),
+	command(116, admins(roles.ConfigurationChange), accounts.Decider.SetMonitoringNotice),
+	command(117, anyUser(roles.PoolItself), accounts.Decider.AcceptMonitoringNotice),
 	command(153, admins(roles.UserChange), accounts.Decider.IssuePasswordLink),
 	command(154, admins(roles.PoolItself), accounts.Decider.ResetPassword),
 	command(155, admins(roles.UserChange), accounts.Decider.OweInvitation),

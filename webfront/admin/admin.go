@@ -70,7 +70,7 @@ func (a *API) routes() []core.Route {
 		a.adminRoutes(), a.tokenRoutes(), a.logRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
 		a.approvalRoutes(), a.consoleRoutes(), a.factorRoutes(), a.devicePasswordRoutes(),
 		a.overviewRoutes(), a.whyRoutes(), a.upgradeRoutes(),
-		a.nameRoutes(), a.resumeRoutes(), a.traceRoutes(), a.fileReadingRoutes(),
+		a.nameRoutes(), a.resumeRoutes(), a.traceRoutes(), a.fileReadingRoutes(), a.monitoringNoticeRoutes(),
 	)
 }
 

@@ -4028,6 +4028,42 @@ components:
           description: the longest time from the stamp of a post until the node that answers had applied it
           type: number
       type: object
+    MonitoringNotice:
+      properties:
+        accepted:
+          description: who has accepted this version
+          items:
+            $ref: '#/components/schemas/NoticeAcceptance'
+          type: array
+        not_accepted:
+          description: who has not, such as people who use only SIP devices
+          items:
+            type: string
+          type: array
+        set_at:
+          format: date-time
+          type: string
+        set_by:
+          type: string
+        text:
+          description: 'empty: the pool has no notice'
+          type: string
+        version:
+          description: the event in the audit log that has set the text
+          type: integer
+      type: object
+    MonitoringNoticeChange:
+      properties:
+        encoding:
+          description: code page of the file, if it is neither UTF-8 nor UTF-16
+          type: string
+        file:
+          description: 'instead of text: a text file, in base64'
+          type: string
+        text:
+          description: plain text of at most 4,000 characters
+          type: string
+      type: object
     Name:
       properties:
         id:
@@ -4227,6 +4263,14 @@ components:
           type: string
         what:
           description: a noun in the singular, such as message, file or role
+          type: string
+      type: object
+    NoticeAcceptance:
+      properties:
+        at:
+          format: date-time
+          type: string
+        user:
           type: string
       type: object
     OddEntry:
@@ -5725,6 +5769,11 @@ components:
           items:
             type: string
           type: array
+        unmatched_values:
+          description: of groups claims; the most frequent first
+          items:
+            $ref: '#/components/schemas/UnmatchedValue'
+          type: array
         unrenewed:
           description: sign-ins for which the pool has no refresh token
           type: integer
@@ -6164,6 +6213,17 @@ components:
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
           type: integer
+      type: object
+    UnmatchedValue:
+      properties:
+        accounts:
+          description: for which the pool has noted it
+          type: integer
+        example:
+          description: one of these accounts
+          type: string
+        value:
+          type: string
       type: object
     UnsafeSecrets:
       properties:
@@ -12598,6 +12658,75 @@ paths:
       x-nodes: other nodes may ask with their certificate
       x-right: pool.itself
       x-roles: []
+  /notice:
+    delete:
+      operationId: deleteNotice
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MonitoringNotice'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Remove the notice of monitoring
+      x-right: configuration.change
+      x-roles:
+        - administrator
+    get:
+      operationId: getNotice
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MonitoringNotice'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The notice of monitoring, and who has accepted it
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+        - compliance-officer
+    put:
+      operationId: putNotice
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/MonitoringNoticeChange'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MonitoringNotice'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Set the notice of monitoring, which people must accept in the web client
+      x-right: configuration.change
+      x-roles:
+        - administrator
   /openapi.json:
     get:
       operationId: getOpenapiJson

@@ -13,6 +13,7 @@ func (a *API) singleSignOn() adminapi.SingleSignOn {
 		Doubles: [][]event.Principal{}, WithPassword: []event.Principal{}, WithToken: []event.Principal{},
 		WithBotToken: []event.Principal{}, Only: new(adminapi.SingleSignOnOnlyOf(s, now)),
 		OnNoSide: s.BoundAccountsOnNoSide(), UncheckedGroups: adminapi.AccountsWithUncheckedGroups(s, now),
+		UnmatchedValues: adminapi.UnmatchedValues(s),
 	}
 	hasToken := map[event.Principal]bool{}
 	for token := range s.AdminTokens() {

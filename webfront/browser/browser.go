@@ -191,6 +191,8 @@ func New(c Config) *Front {
 		{"GET", "/files/{file}/{name}", inTurn(admission.Read, (*call).download)},
 		{"GET", "/me", inTurn(admission.SignIn, (*call).me)},
 		{"DELETE", "/session", (*call).signOut},
+		{"GET", noticePath, (*call).showNotice},
+		{"PUT", noticePath, inTurn(admission.SignIn, (*call).acceptNotice)},
 		{"PATCH", "/me/preferences", (*call).setPreferences},
 		{"PUT", "/me/sections/{id}", (*call).changeSection},
 		{"PATCH", "/me/sections/{id}", (*call).changeSection},

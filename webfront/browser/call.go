@@ -101,6 +101,9 @@ func (f *Front) checkAndEnter(c *call, door event.Door, credential string) error
 	if err := c.checkFactorPolicy(); err != nil {
 		return err
 	}
+	if err := c.checkNotice(); err != nil {
+		return err
+	}
 	if err := f.enter(c); err != nil {
 		return err
 	}

@@ -42,14 +42,14 @@ func TestFormsOfTheGroupsClaim(t *testing.T) {
 	reference := []any{"groups", []string{}, "_claim_names", body{"groups": "1"}, "_claim_sources", body{"1": body{}}}
 	for name, c := range map[string]struct {
 		claims []any
-		usable bool
+		usable bool // for a newcomer
 		want   string
 	}{
 		"list":       {[]any{"groups", []string{"b", "other"}}, true, "b"},
 		"text":       {[]any{"groups", "b"}, true, "b"},
 		"empty list": {[]any{"groups", []string{}}, true, ""},
-		"missing":    {nil, false, "a"},
-		"null":       {[]any{"groups", nil}, false, "a"},
+		"missing":    {nil, false, ""},
+		"null":       {[]any{"groups", nil}, false, ""},
 		"objects":    {[]any{"groups", []any{"b", body{"id": 1}}}, false, "a"},
 		"reference":  {reference, false, "a"},
 		"hasgroups":  {[]any{"groups", []string{}, "hasgroups", true}, false, "a"},
@@ -80,6 +80,9 @@ func TestGroupsFollowRenewals(t *testing.T) {
 		"ID token without groups":   {oidcmock.Claims{"sub": "7"}, moved, "b"},
 		"no ID token":               {nil, moved, "b"},
 		"no groups anywhere":        {nil, oidcmock.Claims{"sub": "7"}, "a"},
+		"ID token has lost them":    {oidcmock.Claims{"sub": "7"}, oidcmock.Claims{"sub": "7"}, ""},
+		"userinfo fails":            {oidcmock.Claims{"sub": "7"}, stranger, "a"},
+		"pointer of Entra ID":       {oidcmock.Claims{"sub": "7", "hasgroups": true}, oidcmock.Claims{"sub": "7"}, "a"},
 		"ID token of somebody else": {stranger, moved, "a"},
 		"userinfo of somebody else": {nil, stranger, "a"},
 	} {

@@ -29,5 +29,7 @@ func signedInAs(st *chat.State, user event.Principal, mustEnrol bool) Me {
 	if mustEnrol {
 		return Me{Person: view.PersonOf(st, user), Domain: st.Domain(), MustEnrol: true}
 	}
-	return view.MeOf(st, user)
+	me := view.MeOf(st, user)
+	me.MustAcceptNotice = st.MustAcceptNotice(user)
+	return me
 }

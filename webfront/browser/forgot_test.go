@@ -13,6 +13,7 @@ import (
 
 	"parley/internal/base/jobs"
 	"parley/internal/front/usermail"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -108,6 +109,31 @@ func TestNoPasswordLinkForRolesAndSecondFactors(t *testing.T) {
 	if links := auditlog.Of[*event.PasswordLinkIssued](t, h.Log).Now(); len(links) != 0 {
 		t.Errorf("%d links were issued", len(links))
 	}
+}
+
+func TestForgotPasswordWhereEverybodyNeedsAFactor(t *testing.T) {
+	h := newMailedHouse(t, func(c *Config) { c.Vault = vaultOf(t, "one") })
+	phone := h.tab(t).signIn("alice").enrolApp()
+	h.tab(t).signIn("bob").enrolApp()
+	h.Must(t, root, &chat.ChangeAdmin{Admin: accountOf("bob"), Roles: sure(roles.Of("auditor"))})
+	h.Must(t, root, &chatcmd.SetFactorScope{Everybody: true})
+	if mail := h.forgot(t, "bob"); !strings.Contains(mail, "ask an administrator") {
+		t.Errorf("an auditor got the mail %q", mail)
+	}
+	link := passwordLink.FindStringSubmatch(h.forgot(t, "alice"))
+	if link == nil {
+		t.Fatal("Alice got no link")
+	}
+	alice, choice := h.tab(t), body{"link": link[1], "password": "a new password"}
+	alice.refusedBy(chat.RuleSecondFactor, 403, "POST", "/session/link", choice)
+	alice.wantSignedIn(false)
+	alice.ask("POST", "/me/factors/begin", body{"type": "totp"}, nil, 401)
+	h.tab(t).refusedBy(chat.RuleSecondFactor, 403, "POST", "/session", Credentials{"alice", "a new password"})
+	if h.State().PasswordSuffices(accountOf("alice")) {
+		t.Error("the new password admits a SIP device")
+	}
+	alice.showCode(phone.recovery[0], 200)
+	alice.ask("GET", "/rooms", nil, nil, 200)
 }
 
 func TestForgotPasswordWithoutMail(t *testing.T) {

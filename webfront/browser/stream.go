@@ -140,6 +140,8 @@ func (s *streamWriter) reasonToEnd(st *chat.State) hub.Reason {
 		return hub.SignedOut
 	case st.CheckOpen(s.device.user) != nil: // the user has lost the role that admits to a closed pool
 		return hub.Closed
+	case st.AwaitsNotice(&s.device.in):
+		return hub.NewNotice
 	}
 	return ""
 }

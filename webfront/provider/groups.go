@@ -3,14 +3,14 @@ package provider
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -18,12 +18,19 @@ import (
 // GroupsClaim returns the name of the claim with a person's groups, or "" if groups do not come from the provider.
 func (p *Provider) GroupsClaim() string { return p.cfg.GroupsClaim }
 
-// Groups are the values of a person's groups claim. nil means that they are unknown.
-type Groups struct{ values []string }
+// Groups is what the provider has said about a person's groups. nil means that groups do not come from the provider.
+type Groups struct {
+	values  []string
+	unknown error // why there are no values; nil: the claim has arrived
+	missing bool  // the reason is only that the answers lack the claim
 
-// Mapped returns the claim for a command. It has only the values that a group of the pool has.
+	// The kind of answer that has carried the claim, or the kinds that lack it.
+	fromIDToken, fromUserInfo bool
+}
+
+// Mapped returns the claim for a command, if it has arrived. It has only the values that a group of the pool has.
 func (g *Groups) Mapped(st *chat.State) chatcmd.GroupsClaim {
-	if g == nil || !st.Uses(event.Format06) {
+	if g == nil || g.unknown != nil || !st.Uses(event.Format06) {
 		return chatcmd.GroupsClaim{}
 	}
 	claim := chatcmd.GroupsClaim{Present: true, AsOf: st.Offset()}
@@ -35,55 +42,118 @@ func (g *Groups) Mapped(st *chat.State) chatcmd.GroupsClaim {
 	return claim
 }
 
+// ClaimFor is Mapped with what the pool remembers of an account. Keycloak and Entra ID omit the claim of somebody
+// without a group, so a claim counts as empty if it is missing from a kind of answer that has carried it before. If the
+// groups stay unknown, GroupsErr names the account.
+func (p *Provider) ClaimFor(st *chat.State, user event.Principal, g *Groups) chatcmd.GroupsClaim {
+	if g == nil {
+		return chatcmd.GroupsClaim{}
+	}
+	claim, before := g.Mapped(st), st.ClaimForm(user)
+	form := event.ClaimForm{Name: p.cfg.GroupsClaim}
+	if before.Name == form.Name { // a mistyped oidc.groups_claim must not take groups away
+		form.InIDToken, form.InUserInfo = before.InIDToken, before.InUserInfo
+	}
+	if g.missing && (g.fromIDToken && form.InIDToken || g.fromUserInfo && form.InUserInfo) {
+		p.noteGroups(user, nil)
+		return chatcmd.GroupsClaim{Present: true, AsOf: st.Offset(), Form: form, Missing: true}
+	}
+	p.noteGroups(user, g.unknown)
+	if claim.Present && st.Uses(event.Format07) {
+		form.InIDToken = form.InIDToken || g.fromIDToken
+		form.InUserInfo = form.InUserInfo || g.fromUserInfo
+		form.Unmatched = g.unmatched(st, claim.Values)
+		claim.Form = form
+	}
+	return claim
+}
+
+// unmatched returns a few of the values that no group has, and that may show a mistake: those that resemble the value
+// of a group which the person does not get, such as /Research for research. If nothing matches, any value may.
+func (g *Groups) unmatched(st *chat.State, matched []string) []string {
+	const mostValues, mostBytes = 5, 100
+	var missed, similar, others []string
+	for group := range st.MappedGroups() {
+		if !slices.Contains(matched, group.Info.ClaimValue) {
+			missed = append(missed, strings.ToLower(group.Info.ClaimValue))
+		}
+	}
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(g.values))) {
+		lower := strings.ToLower(value)
+		resembles := func(wanted string) bool {
+			return strings.Contains(lower, wanted) || strings.Contains(wanted, lower)
+		}
+		switch shown := plain.Truncate(value, mostBytes); {
+		case shown == "" || slices.Contains(matched, value):
+		case slices.ContainsFunc(missed, resembles):
+			similar = append(similar, shown)
+		case len(matched) == 0:
+			others = append(others, shown)
+		}
+	}
+	all := append(similar, others...)
+	return all[:min(len(all), mostValues)]
+}
+
 // pointsElsewhere reports whether a claim is replaced by a reference, as Entra ID does with a long list of groups.
 func (c claims) pointsElsewhere(name string) bool {
 	references, _ := c["_claim_names"].(map[string]any)
 	return references[name] != nil || name == "groups" && yes(c["hasgroups"])
 }
 
-// groups reads a claim that is a text or a list of texts.
-func (c claims) groups(name string) (*Groups, error) {
-	switch {
-	case c.pointsElsewhere(name):
+// mentions reports whether an answer has a claim, or a reference in its place.
+func (c claims) mentions(name string) bool { return c[name] != nil || c.pointsElsewhere(name) }
+
+// texts reads a claim that is a text or a list of texts.
+func (c claims) texts(name string) (values []string, err error) {
+	if c.pointsElsewhere(name) {
 		return nil, fmt.Errorf("the claim %q is replaced by a reference, as for too many groups", name)
-	case c[name] == nil:
-		return nil, fmt.Errorf("the claim %q is missing", name)
 	}
 	list, isList := c[name].([]any)
 	if !isList {
 		list = []any{c[name]}
 	}
-	groups := new(Groups)
 	for _, item := range list {
 		value, isText := item.(string)
 		if !isText {
 			return nil, fmt.Errorf("the claim %q is neither a text nor a list of texts", name)
 		}
-		groups.values = append(groups.values, value)
+		values = append(values, value)
 	}
-	return groups, nil
+	return values, nil
 }
 
-// groupsOf takes a person's groups from the claims that are known, or else from the userinfo endpoint. An answer
-// without a usable claim is no error.
-func (p *Provider) groupsOf(ctx context.Context, found *oidc.Provider, token *oauth2.Token, known claims,
+// groupsOf takes a person's groups from the ID token, or else from the userinfo endpoint. An answer without a usable
+// claim is no error.
+func (p *Provider) groupsOf(ctx context.Context, found *oidc.Provider, token *oauth2.Token, subject string,
+	sent answers,
 ) (_ *Groups, err error) {
-	name, subject := p.cfg.GroupsClaim, known.text("sub")
+	name := p.cfg.GroupsClaim
 	if name == "" {
 		return nil, nil
 	}
-	if known[name] == nil && !known.pointsElsewhere(name) && found.UserInfoEndpoint() != "" {
-		if known, err = userInfo(ctx, found, token, subject); err != nil {
+	if !sent.idToken.mentions(name) && sent.userInfo == nil && found.UserInfoEndpoint() != "" {
+		if sent.userInfo, err = userInfo(ctx, found, token, subject); err != nil {
 			return nil, err
 		}
 	}
-	groups, unusable := known.groups(name)
-	p.noteGroups(subject, unusable)
-	return groups, nil
+	g := new(Groups)
+	switch {
+	case sent.idToken.mentions(name):
+		g.fromIDToken = true
+		g.values, g.unknown = sent.idToken.texts(name)
+	case sent.userInfo.mentions(name):
+		g.fromUserInfo = true
+		g.values, g.unknown = sent.userInfo.texts(name)
+	default:
+		g.fromIDToken, g.fromUserInfo = sent.idToken != nil, sent.userInfo != nil
+		g.missing, g.unknown = true, fmt.Errorf("the claim %q is missing", name)
+	}
+	return g, nil
 }
 
 // Renew is Refresh, and also returns the groups of the token's owner. If these cannot be read, the renewal still
-// succeeds, because the earlier token may be used up. GroupsErr then says why.
+// succeeds, because the earlier token may be used up.
 func (p *Provider) Renew(ctx context.Context, token, subject string) (RefreshToken, *Groups, error) {
 	answer, err := p.refresh(ctx, token)
 	if err != nil {
@@ -91,7 +161,7 @@ func (p *Provider) Renew(ctx context.Context, token, subject string) (RefreshTok
 	}
 	groups, err := p.renewedGroups(ctx, answer, subject)
 	if err != nil {
-		p.noteGroups(subject, shortened{err})
+		groups = &Groups{unknown: shortened{err}}
 	}
 	return refreshTokenOf(answer), groups, nil
 }
@@ -107,44 +177,18 @@ func (p *Provider) renewedGroups(ctx context.Context, answer *oauth2.Token, subj
 	if err != nil {
 		return nil, err
 	}
-	known := claims{"sub": subject}
+	var sent answers
 	if raw, _ := answer.Extra("id_token").(string); raw != "" {
-		id, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
+		id, err := p.verifier(found).Verify(ctx, raw)
 		if err != nil {
 			return nil, err
 		}
 		if id.Subject != subject {
 			return nil, fmt.Errorf("the ID token is about the user %q", id.Subject)
 		}
-		if err := id.Claims(&known); err != nil {
+		if err := id.Claims(&sent.idToken); err != nil {
 			return nil, err
 		}
 	}
-	return p.groupsOf(ctx, found, answer, known)
-}
-
-// groupsFailure is the last time that a person's groups could not be read.
-type groupsFailure struct {
-	subject string
-	cause   error
-	at      time.Time
-}
-
-func (p *Provider) noteGroups(subject string, failure error) {
-	if failure != nil {
-		p.cfg.Logger.Warn("the provider has not sent the groups of a user, so they stay as they are",
-			slog.String("subject", subject), slog.String("error", failure.Error()))
-		p.groupsFailure.Store(&groupsFailure{subject, failure, time.Now()})
-	} else if last := p.groupsFailure.Load(); last != nil && last.subject == subject {
-		p.groupsFailure.CompareAndSwap(last, nil)
-	}
-}
-
-// GroupsErr returns why this node could not read somebody's groups within the last two renewals, or nil.
-func (p *Provider) GroupsErr() error {
-	last := p.groupsFailure.Load()
-	if last == nil || time.Since(last.at) > 2*p.Lifetimes().RenewEvery {
-		return nil
-	}
-	return fmt.Errorf("%s has not sent the groups of its user %q: %w", p.cfg.Name, last.subject, last.cause)
+	return p.groupsOf(ctx, found, answer, subject, sent)
 }

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -75,7 +76,7 @@ type Provider struct {
 	acceptedStyle  atomic.Int64 // the oauth2.AuthStyle in which the provider has last accepted the client's secret
 
 	withholdsAuthTime atomic.Bool
-	groupsFailure     atomic.Pointer[groupsFailure]
+	groupsFailures    groupsFailures
 }
 
 // New returns a provider, without contacting it.
@@ -164,7 +165,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, callback string, got u
 	if err != nil {
 		return who, err
 	}
-	claims, err := p.claims(ctx, found, token, a.Nonce)
+	claims, sent, err := p.claims(ctx, found, token, a.Nonce)
 	if err != nil {
 		return who, p.failed(err, "the answer of %s is not valid: ask an administrator", p.cfg.Name)
 	}
@@ -180,7 +181,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, callback string, got u
 	if who.Address == "" {
 		return who, p.failed(fmt.Errorf("the answer has no claim %q (oidc.claim)", p.cfg.Claim), "%s does not send your address: ask an administrator", p.cfg.Name)
 	}
-	if who.Groups, err = p.groupsOf(ctx, found, token, claims); err != nil {
+	if who.Groups, err = p.groupsOf(ctx, found, token, who.Subject, sent); err != nil {
 		return Person{}, p.failed(err, "%s does not answer the request for your groups: try again later", p.cfg.Name)
 	}
 	return who, nil
@@ -225,36 +226,50 @@ func (p *Provider) Unverified(who Person) error {
 		"If the service says nothing of it and users cannot change the claim, set oidc.trust_claim", who.Address, p.cfg.Claim), "%s has not verified your address", p.cfg.Name)
 }
 
-// claims returns what the provider says about the user. If the ID token lacks the address, or does not say whether it is verified, the
-// provider is asked for more.
-func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oauth2.Token, nonce string) (claims, error) {
+// answers are the claims about a person, by the kind of answer that has carried them. nil: there was no such answer.
+type answers struct{ idToken, userInfo claims }
+
+// claims returns what the provider says about the user, together and by answer. If the ID token lacks the address, or
+// does not say whether it is verified, the provider is asked for more.
+func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oauth2.Token, nonce string,
+) (all claims, sent answers, err error) {
 	raw, ok := token.Extra("id_token").(string)
 	if !ok {
-		return nil, errors.New("the answer has no ID token")
+		return nil, sent, errors.New("the answer has no ID token")
 	}
-	id, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
+	id, err := p.verifier(found).Verify(ctx, raw)
 	if err != nil {
-		return nil, err
+		return nil, sent, err
 	}
 	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(nonce)) != 1 {
-		return nil, errors.New("the ID token belongs to another sign-in")
+		return nil, sent, errors.New("the ID token belongs to another sign-in")
 	}
 	if id.Subject == "" {
-		return nil, errors.New("the ID token has no subject")
+		return nil, sent, errors.New("the ID token has no subject")
 	}
-	var all claims
-	if err := id.Claims(&all); err != nil {
-		return nil, err
+	if err := id.Claims(&sent.idToken); err != nil {
+		return nil, sent, err
 	}
+	all = maps.Clone(sent.idToken)
 	if all[p.cfg.Claim] != nil && (p.trusts(all) || all.confirm() || all.deny()) || found.UserInfoEndpoint() == "" {
-		return all, nil
+		return all, sent, nil
 	}
-	added, err := userInfo(ctx, found, token, id.Subject)
-	if err != nil {
-		return nil, err
+	if sent.userInfo, err = userInfo(ctx, found, token, id.Subject); err != nil {
+		return nil, sent, err
 	}
-	all.add(added)
-	return all, nil
+	all.add(maps.Clone(sent.userInfo))
+	return all, sent, nil
+}
+
+// clockLeeway is how long after its expiry a token still counts. Clocks differ, and after max_age=0 Entra ID issues an
+// ID token that expires at once.
+const clockLeeway = 2 * time.Minute
+
+// verifier checks all tokens of the provider. The library has no leeway for exp, so it gets an earlier time. Of its
+// five minutes of leeway for nbf, three remain.
+func (p *Provider) verifier(found *oidc.Provider) *oidc.IDTokenVerifier {
+	earlier := func() time.Time { return time.Now().Add(-clockLeeway) }
+	return found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID, Now: earlier})
 }
 
 // userInfo returns the claims of the userinfo endpoint, which must be about a subject.

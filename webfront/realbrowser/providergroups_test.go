@@ -92,6 +92,7 @@ func followGroups(t *testing.T, program providerProgram) {
 	if !strings.Contains(string(report), " 2 supervised messages") {
 		t.Errorf("want two supervised messages (%v):\n%s", err, report)
 	}
+	s.loseLastGroup()
 	s.write("accounts.json", []byte(`{"nemo": "nemo"}`))
 	ann.find(providerButton)
 
@@ -105,6 +106,15 @@ func followGroups(t *testing.T, program providerProgram) {
 	nemo.find(`//*[contains(text(), "does not send your groups")]`)
 
 	s.pool.verb(t, "wall", "prove", "Deals", "--out", filepath.Join(s.dir, "barrier.zip")) // it fails after a breach
+}
+
+// loseLastGroup takes Ann out of staff. The provider then sends no claim.
+func (s *providerSite) loseLastGroup() {
+	s.pool.verb(s.t, "group", "new", "staff", "--claim-value", "staff")
+	isStaff := func() bool { return strings.Contains(s.pool.verb(s.t, "group", "get", "staff", "--json"), "ann@") }
+	s.pool.until("Ann to join the staff", isStaff)
+	s.write("groups.json", []byte(`{}`))
+	s.pool.until("Ann to leave her last group", func() bool { return !isStaff() })
 }
 
 func (s *providerSite) acceptInConsole() {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -41,6 +42,7 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 		Members: []event.Principal{"sip:carol@contoso.test"}}).Group
 	// Its name sorts before the group in it, and its id after.
 	all := do(&chat.CreateGroup{Info: event.GroupInfo{Name: "All", Description: "d", Email: "all@x.test"}, Members: []event.Principal{event.GroupPrincipal(desk), "sip:dave@contoso.test"}}).Group
+	do(&chatcmd.SetMonitoringNotice{Text: "Chats are recorded.\n<b>All</b> of them."})
 	do(&chat.SetPolicy{Scope: "global", Info: event.PolicyInfo{Enabled: true}, Create: true})
 	do(&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: true, Description: "d"}, Create: true})
 	do(&chat.GrantPolicy{Users: []event.Principal{"sip:alice@contoso.test", "sip:carol@contoso.test"}, Scope: "user:sales"})
@@ -323,7 +325,8 @@ func TestLevels(t *testing.T) {
 	var without []string // policies and others are in no level
 	for _, l := range content(t, export(t, from, transfer.Selection{})) {
 		if !strings.HasPrefix(l, `{"row":"policy"`) && !strings.HasPrefix(l, `{"row":"grant"`) && !strings.HasPrefix(l, `{"row":"configuration"`) &&
-			!strings.HasPrefix(l, `{"row":"compliance"`) && !strings.HasPrefix(l, `{"row":"endpoint"`) {
+			!strings.HasPrefix(l, `{"row":"compliance"`) && !strings.HasPrefix(l, `{"row":"endpoint"`) &&
+			!strings.HasPrefix(l, `{"row":"notice"`) {
 			without = append(without, l)
 		}
 	}

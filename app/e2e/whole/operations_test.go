@@ -106,6 +106,7 @@ func init() {
 		{"invite", 1, administered, quick, inviteAndImport},
 		{"directory", 1, administered, quick, syncDirectory},
 		{"sign-in-rules", 1, administered, quick, trySignInRules},
+		{"notice", 1, administered, quick, changeNotice},
 		{"objects", 1, administered, quick, createChangeAndRemove},
 		{"credentials", 1, administered, quick, changeCredentials},
 		{"feed", 2, administered, quick, changeFeed},

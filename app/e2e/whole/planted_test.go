@@ -63,6 +63,10 @@ var plantedBugs = append([]plantedBug{
 				}
 			}`,
 		}},
+	{noticeOracle, noticeIsBypassed, "notice#1 notice#2", planted.Bug{
+		Name: "an earlier acceptance counts", File: "projections/chat/internal/state/monitoringnotice.go",
+		Is: "accepted.Version != notice.Version", Becomes: "accepted.Version != notice.Version && !BUG",
+	}},
 	{"file reading", fileIsNeverRead, "file-reading#1 file-reading#2 file-reading#3", planted.Bug{
 		Name: "the job for earlier files skips them", File: "app/internal/node/filereading/filereading.go",
 		Is: "isNew != w.urgent {", Becomes: "isNew != w.urgent || BUG && !isNew {",

@@ -217,6 +217,8 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/me/factors/recovery-codes", purpose: "Replace the recovery codes", unsent: true},
 	{route: "POST /chat/v1/me/device-passwords", purpose: "Make a password for one SIP device",
 		body: `{"name":"Desk phone"}`, unsent: true},
+	{route: "GET /chat/v1/me/notice", purpose: "The notice of monitoring: its `text` and `version`"},
+	{route: "PUT /chat/v1/me/notice", purpose: "Accept that `version`", unsent: true},
 	{route: "GET /chat/v1/me/push",
 		purpose: "The pool's `key` for [Web Push](../administer/notifications.md); empty if that is off"},
 	{route: "PUT /chat/v1/me/push", purpose: "Give this sign-in a subscription, with its `endpoint` and `keys`", unsent: true},

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -82,6 +84,10 @@ func singleSignOn(f Facts, out *findings) {
 			"provider: %s. Set oidc.only, or change their groups in parley too",
 			adminapi.FirstNames(sso.UncheckedGroups, names, len(sso.UncheckedGroups)))
 	}
+	if len(sso.UnmatchedValues) > 0 {
+		out.hint("sign-in", "the provider sends these values, which match no group: %s. To use one, run "+
+			"`parley group set GROUP --claim-value VALUE`", describeUnmatched(sso.UnmatchedValues))
+	}
 	outlastsProvider := func(credential string, accounts []event.Principal) {
 		if len(accounts) > 0 && !isOnly {
 			out.hint("sign-in", "these accounts also have %s, which works even if they are disabled at the "+
@@ -91,6 +97,15 @@ func singleSignOn(f Facts, out *findings) {
 	outlastsProvider("a password", sso.WithPassword)
 	outlastsProvider("a token for the admin API", sso.WithToken)
 	outlastsProvider("a token for a bot or a webhook", sso.WithBotToken)
+}
+
+func describeUnmatched(values []adminapi.UnmatchedValue) string {
+	var described []string
+	for _, v := range values {
+		accounts := adminapi.Examples([]event.Principal{v.Example}, v.Accounts)
+		described = append(described, fmt.Sprintf("%s (for %s)", plain.Quote(v.Value), accounts))
+	}
+	return strings.Join(described, ", ")
 }
 
 // devicePasswords points out the way round second factors, where the pool requires them.

@@ -13,6 +13,7 @@ func TestSignInFindings(t *testing.T) {
 	ann := []event.Principal{"sip:ann@contoso.test"}
 	double := [][]event.Principal{{"sip:ann.berg@contoso.test", "sip:ann.lund@contoso.test"}}
 	revoked := adminapi.UnsafeSecrets{Kind: "passwords", Key: adminapi.KeyRevoked, Count: 1, Owners: []string{"ann"}}
+	unmatched := []adminapi.UnmatchedValue{{Value: "/a\n", Accounts: 2, Example: ann[0]}}
 	sso := func(s adminapi.SingleSignOn) SignInFacts {
 		s.Accounts = 2
 		return SignInFacts{SingleSignOn: &s}
@@ -29,6 +30,7 @@ func TestSignInFindings(t *testing.T) {
 		{sso(adminapi.SingleSignOn{WithPassword: ann}), "also have a password", false},
 		{sso(adminapi.SingleSignOn{OnNoSide: ann}), "on no side", false},
 		{sso(adminapi.SingleSignOn{UncheckedGroups: ann}), "groups do not follow", false},
+		{sso(adminapi.SingleSignOn{UnmatchedValues: unmatched}), `no group: "/a\n" (for ann`, false},
 		{sso(adminapi.SingleSignOn{WithToken: ann}), "token for the admin API", false},
 		{sso(adminapi.SingleSignOn{WithBotToken: ann}), "token for a bot", false},
 		{SignInFacts{Secrets: []adminapi.UnsafeSecrets{revoked}}, "of ann are encrypted with a revoked", true},

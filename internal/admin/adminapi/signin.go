@@ -68,6 +68,8 @@ type SingleSignOn struct {
 
 	UncheckedGroups []event.Principal `json:"unchecked_groups,omitempty" doc:"signed in, but not through the provider"`
 
+	UnmatchedValues []UnmatchedValue `json:"unmatched_values,omitempty" doc:"of groups claims; the most frequent first"`
+
 	Only *SingleSignOnOnly `json:"only,omitempty" doc:"whom oidc.only concerns, even while it is off"`
 }
 

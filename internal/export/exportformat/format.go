@@ -63,6 +63,7 @@ const (
 	RowConfiguration = "configuration"
 	RowCompliance    = "compliance"
 	RowEndpoint      = "endpoint"
+	RowNotice        = "notice"
 	RowAddIn         = "add_in"
 	RowCategory      = "category"
 	RowRoom          = "room"
@@ -76,8 +77,9 @@ const (
 )
 
 // Order is the order of the rows.
-var Order = []string{RowHeader, RowUnit, RowUser, RowFormerAddress, RowGroup, RowPolicy, RowGrant, RowConfiguration, RowCompliance, RowEndpoint, RowAddIn,
-	RowCategory, RowRoom, RowFile, RowMessage, RowExpected, RowSource, RowNote, RowStatus, RowEnd}
+var Order = []string{RowHeader, RowUnit, RowUser, RowFormerAddress, RowGroup, RowPolicy, RowGrant, RowConfiguration,
+	RowCompliance, RowEndpoint, RowNotice, RowAddIn, RowCategory, RowRoom, RowFile, RowMessage, RowExpected,
+	RowSource, RowNote, RowStatus, RowEnd}
 
 // Stage returns the place of a kind of rows in the order, or -1. Kinds with the same place may be mixed.
 func Stage(kind string) int {

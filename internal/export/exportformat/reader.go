@@ -153,6 +153,7 @@ var values = map[string]func() any{
 	RowCompliance: func() any { return new(Compliance) }, RowEndpoint: func() any { return new(Endpoint) }, RowAddIn: func() any { return new(AddIn) },
 	RowCategory: func() any { return new(Category) }, RowRoom: func() any { return new(Room) }, RowFile: func() any { return new(File) },
 	RowMessage: func() any { return new(Message) }, RowSource: func() any { return new(Source) }, RowNote: func() any { return new(Note) },
+	RowNotice:   func() any { return new(Notice) },
 	RowExpected: func() any { return new(Expected) },
 	RowStatus:   func() any { return new(Status) },
 }

@@ -117,6 +117,11 @@ type (
 		Address     event.Principal `json:"address"`
 		DisplayName string          `json:"display_name,omitempty"`
 	}
+	// Notice is the notice of monitoring. Who has accepted it is only in the audit log.
+	Notice struct {
+		Row  string `json:"row"`
+		Text string `json:"text"`
+	}
 	// AddIn is an add-in.
 	AddIn struct {
 		Row  string        `json:"row"`

@@ -8,6 +8,10 @@ type GroupsClaim struct {
 	Values  []string `wire:"2"`
 
 	AsOf event.Offset `wire:"3"` // of the state when the provider sent the claim
+
+	// Since format 0.7:
+	Form    event.ClaimForm `wire:"4"` // what the pool is to remember; zero: what it has stays
+	Missing bool            `wire:"5"` // the provider has left the claim out, which counts as no values
 }
 
 // AcceptGroups applies the changes from the provider's groups claim that wait for an administrator.

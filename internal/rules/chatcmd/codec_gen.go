@@ -13,6 +13,11 @@ func (m *AcceptGroups) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *AcceptMonitoringNotice) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Version)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *AddColleagues) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	wire.Strs(c, 2, &m.Users)
@@ -124,6 +129,8 @@ func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)
 	wire.Uint(c, 3, &m.AsOf)
+	c.Sub(4, m.Form.Code)
+	c.Bool(5, &m.Missing)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -418,6 +425,11 @@ func (m *SetHoldMarks) Code(c *wire.Coder) {
 func (m *SetHoldTerms) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	wire.Str(c, 2, &m.Terms)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetMonitoringNotice) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Text)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -19,6 +19,7 @@ const (
 	Closed    Reason = Reason(event.PartClosed) // its session was closed as it began
 	NodeLost  Reason = "node_lost"              // the pool has ended the sessions of this node
 	Behind    Reason = "behind"                 // the hub has missed events
+	NewNotice Reason = "new_notice"             // its user must accept the notice of monitoring; never that of a bot
 )
 
 // maxWaiting is how many bytes may wait for a listener before it is too slow.

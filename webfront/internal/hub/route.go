@@ -224,6 +224,13 @@ func (h *Hub) follow(e *event.Envelope) {
 			}
 		}
 	}
+	if e.Kind() == event.KindMonitoringNoticeSet {
+		for l := range newTo(e.Offset, h.users.all) {
+			if h.state.AwaitsNotice(l.in) {
+				l.end(NewNotice)
+			}
+		}
+	}
 	if e.Node != h.node {
 		return
 	}

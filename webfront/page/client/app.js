@@ -6,6 +6,7 @@ import { Connection } from "./server/connection.js";
 import { followLink } from "./signin/firstpassword.js";
 import { markTab } from "./shell/frame.js";
 import { linkedPlace } from "./shell/navigation.js";
+import { acceptNotice } from "./signin/monitoringnotice.js";
 import { offer, signIn } from "./signin/signin.js";
 import { reportLanguage } from "./account/maillanguage.js";
 import { saveAskedName } from "./signin/ownname.js";
@@ -40,6 +41,12 @@ for (let why = await followLink(), last = ""; ; ) {
     const { enrolFirst } = await import("./signin/enrolment.js");
     await enrolFirst(me, link);
     sessionStorage.removeItem(linkKey);
+    why = "";
+    last = me.address;
+    continue;
+  }
+  if (me.must_accept_notice) {
+    await acceptNotice(me);
     why = "";
     last = me.address;
     continue;

@@ -11,6 +11,7 @@ import { feeds } from "./feeds.js";
 import { groups, units } from "./groups.js";
 import { holds } from "./holds.js";
 import { insiderLists } from "./insiders.js";
+import { monitoringNotice } from "./noticepage.js";
 import { overview } from "./overview.js";
 import { addIns, limits, policies } from "./policies.js";
 import { removal } from "./removal.js";
@@ -55,5 +56,6 @@ export const pages = [
   { ...roles, help: "/help/administer/users#appoint-an-administrator" },
   { ...ownTokens, help: "/help/compliance/investigations#before-you-begin" },
   { ...bots, help: "/help/administer/bots" },
+  { ...monitoringNotice, help: "/help/administer/sign-in#show-a-notice-of-monitoring" },
   { ...limits, help: "/help/reference/limits" },
 ];

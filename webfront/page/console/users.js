@@ -389,7 +389,8 @@ export const users = resource(
       u.groups_waiting &&
         banner(
           "warn",
-          "A change of groups from the single sign-on provider is waiting, because it would end a compliance rule.",
+          "A change of groups from the single sign-on provider is waiting. It would end a compliance rule, " +
+            "or the provider has stopped sending the groups of many people.",
           may("user.change") && action("Review the change", () => acceptGroups(u)),
         ),
       u.mail_refused &&

@@ -32,6 +32,7 @@ var userRequestsWithoutContent = []string{
 	`PUT /chat/v1/rooms/{room}/posts/{message}/thread {"read":1}`,
 	`GET /chat/v1/me/sign-ins`,
 	`DELETE /chat/v1/me/sign-ins/{id}`,
+	`GET /chat/v1/me/notice`,
 	`GET /chat/v1/me/push`,
 	`DELETE /chat/v1/me/push`,
 	`PUT /chat/v1/me/sections/{id} {"name":"a"}`,
@@ -80,7 +81,7 @@ var refusedRoutes = []string{
 	"POST /chat/v1/provider/logout", "PUT /chat/v1/me/push", "PUT /chat/v1/me/password", "POST /chat/v1/session/forgot",
 	"PUT /chat/v1/me/picture", "POST /chat/v1/rooms/{room}/members", "GET /chat/v1/people/{address}",
 	"GET /chat/v1/people/{address}/picture", "POST /bots/v1/token", "GET /bots/v1/rooms",
-	"GET /bots/v1/rooms/{room}/members", "POST /bots/v1/direct",
+	"GET /bots/v1/rooms/{room}/members", "POST /bots/v1/direct", "PUT /chat/v1/me/notice",
 }
 
 // routesTestedElsewhere can show content.
@@ -137,13 +138,14 @@ const adminRoutesWithoutContent = `
 	/approvals/{approval}/approve POST; /second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
 	/users/{user}/second-factor-link POST; /device-passwords GET POST DELETE; /keys/secrets GET; /single-sign-on GET;
 	/users/{user}/accept-groups POST; /users/{user}/binding DELETE; /users/{user}/profile DELETE; /searches/erase POST;
-	/users/{user}/erase POST; /file-reading GET POST DELETE`
+	/users/{user}/erase POST; /file-reading GET POST DELETE; /notice GET PUT DELETE`
 
 // adminArguments has the query, or a blank and the body, of the admin API's routes that need one.
 var adminArguments = map[string]string{
 	"GET /eligible":                      "?room={room}",
 	"GET /rooms/{room}/why":              "?user={user}",
 	"GET /node/digest":                   "?at={soon}",
+	"PUT /notice":                        ` {"text":"recorded"}`,
 	"POST /leader":                       ` {"to":"nobody"}`,
 	"POST /rooms/{room}/messages/remove": ` {"filter":"news"}`,
 	"POST /rooms/{room}/clear":           ` {"end_date":"{then}"}`,

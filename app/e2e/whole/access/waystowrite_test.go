@@ -50,7 +50,7 @@ var withoutTexts = slices.Concat(
 	prefixed("PUT /chat/v1", `/me/password /me/picture /me/presence /me/push /presence /rooms/{room}/follow
 		/rooms/{room}/mark /rooms/{room}/read /rooms/{room}/pins/{message} /rooms/{room}/posts/{message}/thread`),
 	prefixed("PATCH /chat/v1", `/me/preferences /me/sections/{id} /me/topic-feeds/{id}`),
-	prefixed("PUT /chat/v1/me", `/sections/{id} /topic-feeds/{id}`),
+	prefixed("PUT /chat/v1/me", `/notice /sections/{id} /topic-feeds/{id}`),
 	prefixed("POST /chat/v1/me", `/topic-feeds/{id}/seen /topic-matches`),
 	prefixed("POST /bots/v1", `/token /direct /files`),
 	prefixed("PUT /bots/v1", `/pins/{message}`),

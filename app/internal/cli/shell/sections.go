@@ -12,7 +12,7 @@ var sections = []struct{ title, first, others string }{
 	{"Start here", "sandbox init manual", ""},
 	{"Rooms and messages", "room category message", "addin eligible"},
 	{"Users and access", "user group directory admin bot", "ou policy token second-factor device-password"},
-	{"Compliance", "retention hold case feed log", "wall content-policy supervision review approval compliance"},
+	{"Compliance", "retention hold case feed log", "wall content-policy supervision review approval notice compliance"},
 	{"Running servers", "doctor backup data pool", "serve config destination endpoint sip projection drill test"},
 	{"About the program", "", "version help man completion"},
 }

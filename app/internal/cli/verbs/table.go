@@ -23,6 +23,7 @@ func Groups() []Group {
 		{"supervision", "Supervisions: whose messages are sampled, and who reviews them"},
 		{"review", "The review queue: sampled, flagged and reported messages"},
 		{"approval", "Four-eyes approval: changes that wait for a second person"},
+		{"notice", "The notice of monitoring, which people accept before they chat"},
 		{"device-password", "Passwords of single SIP devices: require them"},
 		{"second-factor", "Multi-factor authentication (2FA): passkeys and one-time codes"},
 		{"addin", "Add-ins: web pages that a room shows beside the conversation"}, {"user", "Accounts of users"}, {"group", "Groups, whose members are users and other groups"},
@@ -683,6 +684,7 @@ func buildTable() []Verb {
 	all = append(all, secondFactors()...)
 	all = append(all, devicePasswords()...)
 	all = append(all, fileReading()...)
+	all = append(all, monitoringNotice()...)
 	return explained(all)
 }
 

@@ -17,12 +17,25 @@ import (
 // under which people do not get their groups. Operators read it, so it names no barrier and no supervision.
 func ProviderGroups(s *chat.State, p *provider.Provider, createsAccounts bool) error {
 	var problems []string
-	if waiting := s.AccountsWithWaitingChanges(); len(waiting) > 0 {
-		problems = append(problems, fmt.Sprintf("changes of the groups of %s wait for an administrator, because they "+
-			"would end an information barrier, a supervision or a similar rule for them. Correct the groups at %s, "+
-			"or run `parley user accept-groups %s`",
-			adminapi.Examples(waiting, len(waiting)), p.Name(), waiting[0].Address()))
+	var afterMissingClaim, guarded []event.Principal
+	for _, user := range s.AccountsWithWaitingChanges() {
+		if s.ClaimWasMissing(user) {
+			afterMissingClaim = append(afterMissingClaim, user)
+		} else {
+			guarded = append(guarded, user)
+		}
 	}
+	const safeguard = "would end an information barrier, a supervision or a similar rule for them"
+	nameWaiting := func(users []event.Principal, why string) {
+		if len(users) > 0 {
+			problems = append(problems, fmt.Sprintf("changes of the groups of %s wait for an administrator, "+
+				"because %s. Correct the groups at %s, or run `parley user accept-groups %s`",
+				adminapi.Examples(users, len(users)), why, p.Name(), users[0].Address()))
+		}
+	}
+	nameWaiting(guarded, "they "+safeguard)
+	nameWaiting(afterMissingClaim, "their groups claim is missing, and that has happened to too many people in an "+
+		"hour, or "+safeguard)
 	if problem := mappingProblem(s, p.GroupsClaim(), createsAccounts); problem != "" {
 		problems = append(problems, problem)
 	}

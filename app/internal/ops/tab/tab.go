@@ -44,12 +44,34 @@ func (t *Tab) SignIn(ctx context.Context, addr string) (err error) {
 	}
 	if t.cookies != nil {
 		var page browser.Offer
-		if err := t.Ask(http.MethodGet, "/session", nil, &page); err != nil || page.Me != nil {
+		if err := t.Ask(http.MethodGet, "/session", nil, &page); err != nil {
 			return err
+		}
+		if page.Me != nil {
+			return t.acceptNotice(page.Me)
 		}
 		t.cookies = nil
 	}
-	return t.Ask(http.MethodPost, "/session", browser.Credentials{Address: t.Address, Password: t.Password}, nil)
+	var me browser.Me
+	credentials := browser.Credentials{Address: t.Address, Password: t.Password}
+	if err := t.Ask(http.MethodPost, "/session", credentials, &me); err != nil {
+		return err
+	}
+	return t.acceptNotice(&me)
+}
+
+// acceptNotice lets the account of a drill chat in a pool that has a notice of monitoring.
+func (t *Tab) acceptNotice(me *browser.Me) error {
+	if !me.MustAcceptNotice {
+		return nil
+	}
+	var notice struct {
+		Version event.Offset `json:"version"`
+	}
+	if err := t.Ask(http.MethodGet, "/me/notice", nil, &notice); err != nil {
+		return err
+	}
+	return t.Ask(http.MethodPut, "/me/notice", notice, nil)
 }
 
 // SignOut ends the sign-in on all nodes.

@@ -215,8 +215,8 @@ func (r *Renewer) confirmation(
 		confirm.Expires, expiryMoves = end, end != until
 	}
 	expiryMoves = expiryMoves || confirm.Lease != 0 && in.Renewal.Lease == 0 // it began before the upgrade
-	confirm.Groups = groups.Mapped(st)
-	groupsDiffer := confirm.Groups.Present && st.ClaimIsNews(in.User, confirm.Groups.Values)
+	confirm.Groups = r.Provider.ClaimFor(st, in.User, groups)
+	groupsDiffer := st.ClaimNeedsEvent(in.User, confirm.Groups)
 	if !tokenUsedUp && !revoked && !expiryMoves && !groupsDiffer {
 		return nil
 	}

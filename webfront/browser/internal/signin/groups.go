@@ -15,7 +15,7 @@ import (
 func (s *Service) groupsOfNewcomer(r *http.Request, user event.Principal, who *provider.Person,
 ) (chatcmd.GroupsClaim, error) {
 	st := s.cfg.Pool.State()
-	claim := who.Groups.Mapped(st)
+	claim := s.cfg.Provider.ClaimFor(st, user, who.Groups)
 	if claim.Present || s.cfg.Provider.GroupsClaim() == "" {
 		return claim, nil
 	}

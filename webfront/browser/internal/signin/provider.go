@@ -149,7 +149,7 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 		return err
 	}
 	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject}
-	in.Groups = who.Groups.Mapped(st)
+	in.Groups = s.cfg.Provider.ClaimFor(st, user, who.Groups)
 	switch {
 	case who.Fresh:
 		in.Scheme = chat.SchemeFresh

@@ -126,6 +126,9 @@ type Me struct {
 	// MustEnrol says that the browser can only enrol a second factor. Only Person and Domain are filled then.
 	MustEnrol bool `json:"must_enrol,omitempty"`
 
+	// MustAcceptNotice says that the browser cannot chat until the user has accepted the notice of monitoring.
+	MustAcceptNotice bool `json:"must_accept_notice,omitempty"`
+
 	Nameless bool `json:"nameless,omitempty"` // the user may enter their own name
 
 	// TopicFeeds is nil until the pool can store them. The pointer keeps Me comparable, as it was released.

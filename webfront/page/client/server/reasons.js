@@ -20,6 +20,7 @@ const known = () => {
     I4: say("This code or passkey answer was used before. Each works once."),
     I6: say("Your organisation requires a second factor."),
     I8: say("Sign in again to change your second factors."),
+    I9: say("To chat, accept the notice of monitoring."),
     R1: left,
     R2: places,
     R4: say("Only managers of the room can change it."),

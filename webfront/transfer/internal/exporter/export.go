@@ -172,6 +172,12 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		return putAll(e.w, kind, s.Endpoints(), func(x registry.Endpoint) any {
 			return exportformat.Endpoint{Row: exportformat.RowEndpoint, Address: x.Address, DisplayName: x.DisplayName}
 		})
+	case exportformat.RowNotice:
+		notice, exists := s.MonitoringNotice()
+		if !exists {
+			return nil
+		}
+		return exportformat.PutKind(e.w, kind, exportformat.Notice{Row: kind, Text: notice.Text})
 	case exportformat.RowAddIn:
 		return putAll(e.w, kind, s.AddIns(), func(a registry.AddIn) any {
 			return exportformat.AddIn{Row: exportformat.RowAddIn, ID: a.ID, Name: a.Info.Name, URL: a.Info.URL,

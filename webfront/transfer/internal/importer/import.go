@@ -606,6 +606,8 @@ func (p *pass) take(ctx context.Context, row exportformat.Row) error {
 	case *exportformat.Endpoint:
 		c = &chat.SetEndpoint{Address: v.Address, DisplayName: v.DisplayName,
 			Restores: p.guest == "" && p.authors.hasAccount(v.Address)}
+	case *exportformat.Notice:
+		c, err = p.notice(s, v)
 	case *exportformat.AddIn:
 		c = p.addIn(s, v)
 	case *exportformat.Category:

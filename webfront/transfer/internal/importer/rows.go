@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"parley/internal/admin/objects"
 	"parley/internal/export/exportformat"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -200,6 +202,17 @@ func (p *pass) compliance(s *chat.State, v *exportformat.Compliance) (chat.Comma
 		AdapterName: v.AdapterName, AdapterType: v.AdapterType, OutputDirectory: v.OutputDirectory, RunInterval: v.RunIntervalSeconds * 1e9,
 		OneRoomPerFile: v.OneRoomPerFile, AddRoomDetails: v.AddRoomDetails, AddUserDetails: v.AddUserDetails,
 		AttachmentsManifest: v.AttachmentsManifest, CustomConfiguration: v.CustomConfiguration}}, nil
+}
+
+// notice returns nil if the pool keeps its own notice of monitoring.
+func (p *pass) notice(s *chat.State, v *exportformat.Notice) (chat.Command, error) {
+	if strings.TrimSpace(v.Text) == "" {
+		return nil, chat.Refuse(chat.CodeInvalid, "the notice of monitoring has no text")
+	}
+	if _, exists := s.MonitoringNotice(); exists && !p.overwrites() {
+		return nil, nil
+	}
+	return &chatcmd.SetMonitoringNotice{Text: v.Text}, s.CheckFormat(&event.MonitoringNoticeSet{})
 }
 
 func (p *pass) addIn(s *chat.State, v *exportformat.AddIn) chat.Command {

@@ -15,6 +15,7 @@ import (
 
 // The provider's groups claim sets a person's memberships in the command that signs them in, so they read nothing with
 // their earlier groups. Joining always applies. Leaving waits if it would end a safeguard, unless it changes sides.
+// It also waits if the claim has gone missing for too many people.
 
 // isOutdated reports whether a claim would undo a newer change. The sign-in that it belongs to must not go on: some
 // providers repeat the groups of the sign-in at each renewal, which would put a mover back on the old side.
@@ -23,22 +24,44 @@ func (d Decider) isOutdated(user event.Principal, claim chatcmd.GroupsClaim, sig
 		d.State.ClaimIsNews(user, claim.Values)
 }
 
+// ClaimNeedsEvent reports whether a claim differs from what the pool knows of a user.
+func ClaimNeedsEvent(s *state.State, user event.Principal, claim chatcmd.GroupsClaim) bool {
+	return changesGroups(s, user, claim) || changesForm(s, user, claim)
+}
+
+// changesGroups is also true when a claim is back. What has waited only because it was missing need not wait any more.
+func changesGroups(s *state.State, user event.Principal, claim chatcmd.GroupsClaim) bool {
+	isBack := !claim.Missing && s.ClaimWasMissing(user) && len(s.WaitingChanges(user).Groups) > 0
+	return claim.Present && (isBack || s.ClaimIsNews(user, claim.Values))
+}
+
+func changesForm(s *state.State, user event.Principal, claim chatcmd.GroupsClaim) bool {
+	return claim.Form.Name != "" && !claim.Form.Equal(s.ClaimForm(user))
+}
+
 // followClaim appends to some events what a claim changes after them. The pool makes these changes, not the caller.
 func (d Decider) followClaim(events []event.Draft, user event.Principal, claim chatcmd.GroupsClaim, atSignIn bool,
 ) ([]event.Draft, error) {
-	if !claim.Present || !d.State.ClaimIsNews(user, claim.Values) {
+	origin := rules.Origin{By: event.NodePrincipal(d.Node), Node: d.Node, ID: d.ID}.AsPool()
+	pool := Decider{&rules.Decider{State: d.State, Env: d.Env, Origin: origin}}
+	if changesForm(d.State, user, claim) {
+		events = append(events, pool.Draft("", &event.GroupsClaimSeen{User: user, Form: claim.Form}))
+	}
+	if !changesGroups(d.State, user, claim) {
 		return events, nil
 	}
 	before, err := d.stateAfter(d.State, events)
 	if err != nil {
 		return nil, err
 	}
-	origin := rules.Origin{By: event.NodePrincipal(d.Node), Node: d.Node, ID: d.ID}.AsPool()
-	pool := Decider{&rules.Decider{State: before, Env: d.Env, Origin: origin}}
+	pool.State = before
 	joins, leaves := before.CompareClaim(user, claim.Values)
-	claimed := &event.GroupsClaimed{User: user, AtSignIn: atSignIn, Waiting: before.WaitingChanges(user)}
-	claimed.Waiting.Groups, err = pool.leavesThatWait(user, joins, leaves)
-	if err != nil {
+	claimed := &event.GroupsClaimed{
+		User: user, AtSignIn: atSignIn, Waiting: before.WaitingChanges(user), Missing: claim.Missing,
+	}
+	if claim.Missing && before.TooManyClaimsMissing(user, d.Env.At) {
+		claimed.Waiting.Groups = leaves
+	} else if claimed.Waiting.Groups, err = pool.leavesThatWait(user, joins, leaves); err != nil {
 		return nil, err
 	}
 	changes, err := pool.changeMemberships(user, joins, state.Without(leaves, claimed.Waiting.Groups))

@@ -1,0 +1,53 @@
+package realbrowser
+
+import (
+	"testing"
+
+	"parley/internal/testutil/suite"
+)
+
+func TestNoticeOfMonitoring(t *testing.T) {
+	suite.Long(t)
+	const (
+		text = "Contoso records all chats and shared files, and keeps them for seven years. Compliance officers may " +
+			"read them, and give them to a regulator.\n\nQuestions: <img src=x onerror=alert(1)> **legal** {0}"
+		accept = `//main//button[.="Accept"]`
+	)
+	shown := func(text string) string { return `//div[@class="notice-text"][not(*)][.="` + text + `"]` }
+	p := start(t)
+	p.sandbox(t)
+	p.verb(t, "admin", "set", "alice", "--roles-add", "administrator")
+	alice := open(t, p.driver, p.page(1)+"admin", "en")
+	alice.quiet = true // the browser reports refusals as errors
+	alice.click(`//button[.="Alice"]`)
+	alice.find(`//nav//a[contains(., "Users")]`)
+	alice.visit("#/notice")
+	alice.click(`//button[.="Write a notice"]`)
+	alice.enter(`//dialog//textarea`, text)
+	alice.answer("Save")
+	alice.find(shown(text))
+
+	bob := open(t, p.driver, p.page(2), "en")
+	bob.quiet = true
+	bob.click(`//button[.="Bob"]`)
+	bob.find(shown(text))
+	bob.inspect("notice")
+	bob.click(accept)
+	bob.click(lobby)
+	bob.enter(box, "half a thought")
+
+	p.verb(t, "notice", "set", "--text", "يتم تسجيل جميع المحادثات.\nAll chats are recorded.")
+	bob.find(shown("يتم تسجيل جميع المحادثات.\nAll chats are recorded."))
+	bob.photograph("changed-notice")
+	bob.click(accept)
+	bob.enter(box, ", finished"+enterKey)
+	bob.find(article("half a thought, finished"))
+	if accepted := p.audited(t, "monitoring_notice_accepted", "bob@").Now(); len(accepted) != 2 {
+		t.Errorf("the audit log has the acceptances %q", accepted)
+	}
+
+	alice.visit("#/users")
+	alice.visit("#/notice")
+	alice.find(`//section[@aria-label="Accepted (1)"][contains(., "bob@")]`)
+	alice.inspect("console-notice")
+}
