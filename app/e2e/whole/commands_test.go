@@ -27,7 +27,6 @@ var unreached = []struct{ commands, reason string }{
 	{"UnbindAccount ConfirmSignIn EndProviderSignIns AcceptGroups", "only with single sign-on: webfront/browser"},
 	{"ResetPassword ReleaseFeed", "only with a mail server: app/internal/node"},
 	{"OweInvitation IssueInvitationLink SettleInvitation NoteMailbox", "only with a mail server: app/e2e/whole/mail"},
-	{"AdmitGuest", "only in scripted tests: app/e2e/whole/access"},
 	{"SubscribePush", "only with a push service: webfront/browser"},
 	{"ChangeFeedHold", "only with WORM storage: webfront/realbrowser"},
 	{"RecordRollback", "only after a loss of events, which changes answers: app/e2e/whole/evidence"},

@@ -81,6 +81,7 @@ func init() {
 		{"tighten", 6, administered, quick, tightenRules},
 		{"retention", 3, administered, quick, setRetention},
 		{"hire", 2, administered, quick, hire},
+		{"guest", 2, administered, quick, hostGuest},
 		{"rename", 4, administered, quick, rename},
 		{"disable", 3, administered, quick, disableOrEnable},
 		{"remove-user", 2, administered, quick, removeUser},

@@ -32,6 +32,7 @@ var oracles = []oracle{
 	{"catching up", afterEachStep, compareUnreadWithScreens},
 	{"recovery", duringOperations, nil},
 	{"preview", duringOperations, nil},
+	{guestOracle, duringOperations, nil},
 	{filePolicyOracle, duringOperations, nil},
 	{listOracle, duringOperations, nil},
 	{noticeOracle, duringOperations, nil},
