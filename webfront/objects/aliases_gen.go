@@ -25,9 +25,10 @@ func AddIns() *objects.Resource[registry.AddIn, AddIn, AddInChange, *AddInChange
 	return objects.AddIns()
 }
 
-// Address reads the address of an account, which need not exist. A name without "@" is in the pool's domain.
-func Address(s *chat.State, name string) (event.Principal, error) {
-	return objects.Address(s, name)
+// Address reads the address of an account, which need not exist. A name without "@" is in the pool's domain. The
+// address may be pasted from a mail program, as in "Ann Lee <ann@example.com>".
+func Address(s *chat.State, text string) (event.Principal, error) {
+	return objects.Address(s, text)
 }
 
 // Author reads who wrote messages: what Address takes, or the id or display name of one person, who may have left.
@@ -165,7 +166,7 @@ const KeySigns = objects.KeySigns
 
 // ListChange changes a list like Microsoft's list parameters: Set replaces it, Add and Remove change it.
 //
-// A list of principals accepts SIP addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
+// A list of principals accepts addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
 // "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*" for everyone.
 type ListChange = objects.ListChange
 
