@@ -37,7 +37,10 @@ func (b *bank) id(group string) event.GroupID      { return b.s.Directory().Grou
 func (b *bank) named(group string) event.Principal { return event.GroupPrincipal(b.id(group)) }
 
 func (b *bank) claimOf(values string) chatcmd.GroupsClaim {
-	return chatcmd.GroupsClaim{Present: values != "(missing)", Values: strings.Fields(values), AsOf: b.s.Offset()}
+	if values == "(omitted)" { // from a kind of answer that has carried it
+		return chatcmd.GroupsClaim{Present: true, Missing: true, AsOf: b.s.Offset()}
+	}
+	return chatcmd.GroupsClaim{Present: values != "(unknown)", Values: strings.Fields(values), AsOf: b.s.Offset()}
 }
 
 func (b *bank) signIn(values string) Decision { return b.must(as("dan"), b.beginSignIn(values)) }
@@ -91,8 +94,10 @@ func TestGroupsFollowTheClaim(t *testing.T) {
 	ways := map[string]func(*bank, string) Decision{"sign-in": (*bank).signIn, "renewal": (*bank).renew}
 	for _, c := range []struct{ first, then, want string }{
 		{"", "research unknown Banking", "research"},
-		{"research chess", "(missing)", "chess research"},
+		{"research chess", "(unknown)", "chess research"},
 		{"research chess", "", "research?"},
+		{"research chess", "(omitted)", "research?"},
+		{"watched checked temps chess", "(omitted)", "checked? temps? watched?"},
 		{"research", "banking", "banking"},
 		{"research watched", "banking", "banking watched?"},
 		{"equities bonds", "banking", "banking"},

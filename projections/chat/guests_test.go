@@ -66,6 +66,16 @@ func (f *firm) signIn(door event.Door) *SignIn {
 	return in
 }
 
+func TestAGuestAcceptsTheNotice(t *testing.T) {
+	f := newFirm(t)
+	f.must(admin, &chatcmd.SetMonitoringNotice{Text: "Chats are recorded."})
+	notice, _ := f.s.MonitoringNotice()
+	f.must(asGuest(gina), &chatcmd.AcceptMonitoringNotice{Version: notice.Version})
+	if f.s.MustAcceptNotice(gina) || !f.s.MustAcceptNotice(rival) {
+		t.Error("want an acceptance of gina alone")
+	}
+}
+
 func TestAGuestCanReadNoOtherRoomAtAnyEvent(t *testing.T) {
 	f := &firm{office: newOffice(t)}
 	own := f.group("Guests", user("dan"))

@@ -41,6 +41,12 @@ func TestTokensCountForTwoMoreMinutes(t *testing.T) {
 	}
 }
 
+func TestProviderWithAFastClock(t *testing.T) {
+	h := newGroupsHouse(t)
+	alice, _ := h.signOn("7", "alice", "groups", "a", "nbf", time.Now().Add(290*time.Second).Unix())
+	alice.wantSignedIn(true)
+}
+
 func TestClaimThatUserInfoHasCarried(t *testing.T) {
 	h := newGroupsHouse(t)
 	signOn := func(userInfo oidcmock.Claims, want string) {

@@ -179,7 +179,7 @@ func (p *Provider) renewedGroups(ctx context.Context, answer *oauth2.Token, subj
 	}
 	var sent answers
 	if raw, _ := answer.Extra("id_token").(string); raw != "" {
-		id, err := p.verifier(found).Verify(ctx, raw)
+		id, err := verify(ctx, p, found, raw, (*oidc.IDTokenVerifier).Verify)
 		if err != nil {
 			return nil, err
 		}

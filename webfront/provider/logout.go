@@ -33,7 +33,7 @@ func (p *Provider) CheckLogout(ctx context.Context, token string) (Logout, error
 	if err != nil {
 		return Logout{}, fmt.Errorf("%w: %w", ErrUnchecked, shortened{err})
 	}
-	checked, err := p.verifier(found).VerifyLogout(ctx, token)
+	checked, err := verify(ctx, p, found, token, (*oidc.IDTokenVerifier).VerifyLogout)
 	if err != nil && strings.HasPrefix(err.Error(), "failed to verify signature: fetching keys") { // it has no type
 		return Logout{}, fmt.Errorf("%w: %w", ErrUnchecked, shortened{err})
 	}

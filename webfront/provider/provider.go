@@ -237,7 +237,7 @@ func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oaut
 	if !ok {
 		return nil, sent, errors.New("the answer has no ID token")
 	}
-	id, err := p.verifier(found).Verify(ctx, raw)
+	id, err := verify(ctx, p, found, raw, (*oidc.IDTokenVerifier).Verify)
 	if err != nil {
 		return nil, sent, err
 	}
@@ -265,11 +265,18 @@ func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oaut
 // ID token that expires at once.
 const clockLeeway = 2 * time.Minute
 
-// verifier checks all tokens of the provider. The library has no leeway for exp, so it gets an earlier time. Of its
-// five minutes of leeway for nbf, three remain.
-func (p *Provider) verifier(found *oidc.Provider) *oidc.IDTokenVerifier {
+// verify checks all tokens of the provider, each with the library's method for its type. The library has no leeway for
+// exp, so an expired token is checked again at an earlier time. To begin with that time would shorten the leeway for
+// nbf, which a provider with a fast clock needs.
+func verify[Token any](ctx context.Context, p *Provider, found *oidc.Provider, raw string,
+	method func(*oidc.IDTokenVerifier, context.Context, string) (Token, error),
+) (Token, error) {
+	token, err := method(found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}), ctx, raw)
+	if _, expired := errors.AsType[*oidc.TokenExpiredError](err); !expired {
+		return token, err
+	}
 	earlier := func() time.Time { return time.Now().Add(-clockLeeway) }
-	return found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID, Now: earlier})
+	return method(found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID, Now: earlier}), ctx, raw)
 }
 
 // userInfo returns the claims of the userinfo endpoint, which must be about a subject.

@@ -11,7 +11,8 @@ func TestNoticeOfMonitoring(t *testing.T) {
 	const (
 		text = "Contoso records all chats and shared files, and keeps them for seven years. Compliance officers may " +
 			"read them, and give them to a regulator.\n\nQuestions: <img src=x onerror=alert(1)> **legal** {0}"
-		accept = `//main//button[.="Accept"]`
+		accept  = `//main//button[.="Accept"]`
+		signOut = `//main//button[.="Sign out"]`
 	)
 	shown := func(text string) string { return `//div[@class="notice-text"][not(*)][.="` + text + `"]` }
 	p := start(t)
@@ -50,4 +51,36 @@ func TestNoticeOfMonitoring(t *testing.T) {
 	alice.visit("#/notice")
 	alice.find(`//section[@aria-label="Accepted (1)"][contains(., "bob@")]`)
 	alice.inspect("console-notice")
+
+	release := bob.holdRequests("/posts")
+	bob.enter(box, "on its way"+enterKey)
+	p.verb(t, "notice", "set", "--text", "Third")
+	bob.find(shown("Third"))
+	release()
+	bob.click(accept)
+	alice.call("POST", "/url", map[string]string{"url": p.page(1)}, nil)
+	alice.click(accept)
+	alice.click(lobby)
+	alice.find(article("on its way"))
+
+	bob.enter(box, "left behind")
+	p.verb(t, "notice", "set", "--text", "Fourth")
+	bob.find(shown("Fourth"))
+	bob.click(signOut)
+	bob.answer("Sign out")
+	bob.find(`//button[.="Bob"]`)
+	bob.waitUntilTrue(`return !JSON.stringify(localStorage).includes("left behind")`)
+
+	bob.click(`//button[.="Bob"]`)
+	bob.find(shown("Fourth"))
+	bob.inNewTab(p.page(2), func(other *browser) {
+		other.click(signOut)
+		other.click(`//button[.="Carol"]`)
+		other.find(shown("Fourth"))
+	})
+	bob.click(accept)
+	bob.find(`//button[.="Bob"]`)
+	if accepted := p.audited(t, "monitoring_notice_accepted", "carol@").Now(); len(accepted) != 0 {
+		t.Errorf("Bob's tab has accepted for Carol: %q", accepted)
+	}
 }

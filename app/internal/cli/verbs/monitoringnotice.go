@@ -13,7 +13,8 @@ func monitoringNotice() []Verb {
 			Method: http.MethodGet, Path: path, Right: roles.UserRead},
 		{Words: "notice set", Short: "Set the notice of monitoring",
 			Long: "People must accept the notice in the web client before they chat, and again after each change. " +
-				"SIP devices get it as one line. SIP devices and bots are not blocked.",
+				"A script that uses a person's cookie at /chat/v1 is blocked too, until that person accepts. " +
+				"SIP devices get the notice as one line. They, bots and other tokens are not blocked.",
 			Method: http.MethodPut, Path: path, Right: roles.ConfigurationChange, OneOf: [][]string{{"file", "text"}},
 			Options: []Option{
 				{Name: "file", Kind: FileContent, Value: "FILE",

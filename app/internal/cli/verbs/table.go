@@ -485,7 +485,8 @@ func directory() []Verb {
 		Verb{Words: "user accept-groups", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity",
 			Short: "Accept the waiting changes of a user's groups from the single sign-on provider",
 			Long: "A change waits if it would end an information barrier, a supervision or a similar rule for the\n" +
-				"user. The health check provider-groups names such users, and --what-if shows what would follow.",
+				"user, or if the provider has stopped sending the groups of more than ten people in an hour.\n" +
+				"The health check provider-groups names such users, and --what-if shows what would follow.",
 			Method: http.MethodPost, Path: "/users/{}/accept-groups", Right: roles.UserChange,
 			Done: "{user} now has the provider's groups (event {offset})"},
 		Verb{Words: "user unbind", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity",

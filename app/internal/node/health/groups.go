@@ -34,13 +34,14 @@ func ProviderGroups(s *chat.State, p *provider.Provider, createsAccounts bool) e
 		}
 	}
 	nameWaiting(guarded, "they "+safeguard)
-	nameWaiting(afterMissingClaim, "their groups claim is missing, and that has happened to too many people in an "+
-		"hour, or "+safeguard)
+	nameWaiting(afterMissingClaim, "the provider has stopped sending their groups. Either that has happened to "+
+		"more than ten people in an hour, or leaving the groups "+safeguard)
 	if problem := mappingProblem(s, p.GroupsClaim(), createsAccounts); problem != "" {
 		problems = append(problems, problem)
 	}
 	if err := p.GroupsErr(); err != nil {
-		problems = append(problems, err.Error()+". Check oidc.groups_claim, and the claim at the provider")
+		problems = append(problems, err.Error()+". Check oidc.groups_claim, and the claim at the provider. If "+
+			"somebody has no group there, remove them from their groups in parley")
 	}
 	if len(problems) == 0 {
 		return nil

@@ -1,7 +1,9 @@
 // The organisation's notice of monitoring, which the user accepts before the chat starts.
 
-import { ask } from "../server/api.js";
+import { actFor, ask } from "../server/api.js";
+import { confirmSignOut } from "./confirmsignout.js";
 import { button, el, fill } from "../base/dom.js";
+import { Drafts } from "../writing/drafts.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -13,17 +15,14 @@ export async function acceptNotice(me) {
   if (!notice.text || notice.accepted) {
     return;
   }
+  actFor(me.address); // if somebody else signs in in another tab, this tab cannot accept for them
   await new Promise((done) => {
     const said = el("p", { role: "alert", class: "said" });
-    /** @param {string} method @param {string} path @param {object} [body] */
-    const send = (method, path, body) =>
-      ask(method, path, body).then(done, (/** @type {import("../server/api.js").Refusal} */ e) =>
-        [401, 409].includes(e.status) ? done(null) : fill(said, e.message),
-      );
-    const accept = button(say("Accept"), () => send("PUT", "/me/notice", { version: notice.version }), {
-      class: "main",
-    });
-    const signOut = button(say("Sign out"), () => send("DELETE", "/session"));
+    /** @param {import("../server/api.js").Refusal} e 401: the sign-in has ended; 409: the notice has changed */
+    const refused = (e) => ([401, 409].includes(e.status) ? done(null) : fill(said, e.message));
+    const sendAcceptance = () => ask("PUT", "/me/notice", { version: notice.version }).then(done, refused);
+    const accept = button(say("Accept"), sendAcceptance, { class: "main" });
+    const signOut = button(say("Sign out"), () => decline(me).then((signedOut) => signedOut && done(null), refused));
     const title = el("h1", { tabindex: -1 }, say("Notice of monitoring"));
     const header = el("header", {}, el("span", { class: "logo" }), title, el("p", { class: "dim" }, me.address));
     const text = el("div", { class: "notice-text" }, notice.text);
@@ -33,6 +32,21 @@ export async function acceptNotice(me) {
     fill(document.body, el("main", { class: "signin monitoring" }, header, text, hint, said, accept, signOut));
     title.focus(); // not the button: the user may be typing a message, and Enter would accept
   });
+  actFor("");
+}
+
+/**
+ * decline signs out, unless the user cancels. As in the chat, that deletes the drafts from the device.
+ * @param {import("../server/api.js").Me} me
+ */
+async function decline(me) {
+  const drafts = new Drafts(me.address, () => "");
+  if (!(await confirmSignOut(drafts.any()))) {
+    return false;
+  }
+  await ask("DELETE", "/session");
+  drafts.clear();
+  return true;
 }
 
 /** @returns {Promise<{text?: string, version?: number, accepted?: boolean}>} after a pause, nothing if that fails */
