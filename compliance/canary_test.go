@@ -55,7 +55,7 @@ var unwritten = map[string]string{
 	"format_raised.Oldest": "the program", "approval_asked.Right": "the program",
 	"approval_asked.Action": "the program", "trace_started.Address": "an IP address",
 	"content_matched.Written": "a fixed list", "approval_asked.Effects.Kind": "a fixed list",
-	".ClientLanguage": "the tag of a language",
+	".ClientLanguage": "the tag of a language", "invitation_owed.Language": "the tag of a language",
 
 	"message_reported.Report.Note": "empty since format 0.6",
 }
@@ -217,7 +217,11 @@ func newMarked(t *testing.T) *marked {
 	m.do(mallory, &chat.RemoveSetting{Category: setting.Category, Instance: 1})
 	m.do(mallory, &chat.SignIn{ID: "0123456789abcdef", Door: event.DoorProvider, SHA256: bytes.Repeat([]byte{2}, 32),
 		Expires: 1 << 62, Address: x(), Client: x(), Issuer: "https://" + x(), Subject: x(),
-		Renewal: chat.Renewal{Session: x()}})
+		Renewal: chat.Renewal{Session: x()},
+		Groups:  chatcmd.GroupsClaim{Form: event.ClaimForm{Name: x(), Unmatched: []string{x()}}}})
+	account, _ := m.State().User(mallory)
+	node(&chatcmd.NoteMailbox{User: mallory, To: account.Info.Email, Refusal: x()})
+	admin(&chatcmd.SetMonitoringNotice{Text: x()})
 	factor := func(kind event.FactorType) chat.NewFactor {
 		sealed := event.Secret{Sealed: m.hash()}
 		return chat.NewFactor{Factor: event.FactorID(kind), Type: kind, Name: x(), Secret: sealed}
