@@ -223,7 +223,7 @@ func TestInviteAsksAboutOtherDomains(t *testing.T) {
 		want[any](f.fixture, 201, "POST", "/rooms", fmt.Sprintf(`{"name":%q,"category":%[1]q,"privacy":"open"}`, name))
 	}
 	const list = "ann@contoso.test, carl@partner.test"
-	if got := fmt.Sprint(f.invite("?what_if=true", list).Outside); got != "[{partner.test 1 [All]}]" {
+	if got := fmt.Sprint(f.invite("?what_if=true", list).Outside); got != "[{partner.test 1 [All] false}]" {
 		t.Errorf("outside: %s", got)
 	}
 	want[admin.Problem](f.fixture, 409, "POST", "/invitations", `{"list":"`+list+`","domains":["other.test"]}`)

@@ -54,6 +54,9 @@ func TestInviteReportsEachMail(t *testing.T) {
 		if !strings.Contains(got.People[1].Detail, "550") || !f.hasWorkingLink("ann") || f.listed("") != listed {
 			t.Errorf("%+v; listed: %s", got.People, f.listed(""))
 		}
+		if mayBeLost := strings.Contains(fmt.Sprint(got.Warnings), "is lost"); mayBeLost != (pool == before07) {
+			t.Errorf("warnings: %q", got.Warnings)
+		}
 	}
 }
 
@@ -157,33 +160,23 @@ func TestRefusedMailboxShowsUntilItWorksOrChanges(t *testing.T) {
 	}
 }
 
+// TestInviteAfterSlackImport in app/internal/cli has the guests of an import.
 func TestInviteWithoutPassword(t *testing.T) {
 	f := newInviter(t, nil)
 	for _, account := range []string{
-		`"ann"`, `"bot","bot":true`, `"chief"`, `"gone"`, `"guest"`, `"left","enable_persistent_chat":false`,
-		`"pat","password":"a long new password"`, `"stranger"`,
+		`"ann"`, `"bot","bot":true`, `"chief"`, `"gone"`, `"left","enable_persistent_chat":false`,
+		`"pat","password":"a long new password"`,
 	} {
 		want[any](f.fixture, 201, "POST", "/users", `{"user":`+account+`}`)
 	}
 	want[any](f.fixture, 200, "PATCH", "/admins/chief@contoso.test", `{"roles":{"add":["auditor"]}}`)
-	for name, guests := range map[string]string{"Slack": "", "Slack with guests": `,"guest"`} {
-		want[any](f.fixture, 201, "POST", "/categories",
-			fmt.Sprintf(`{"name":%q,"allowed_members":{"add":["ann","chief","gone"%s]}}`, name, guests))
-	}
+	want[any](f.fixture, 201, "POST", "/categories", `{"name":"Slack"}`) // no import has made it
 	f.answer = refusing
-	for _, wanted := range []string{
-		"ann again|chief skipped|gone failed|guest skipped|stranger skipped",
-		"chief skipped|gone failed|guest skipped|stranger skipped",
-	} {
+	for _, wanted := range []string{"ann again|chief skipped|gone failed", "chief skipped|gone failed"} {
 		got := statusesOf(f.request("", adminapi.Invite{WithoutPassword: true}))
 		if got != wanted || f.count.Load() != 1 || !f.hasWorkingLink("ann") {
 			t.Errorf("%s, with %d mails", got, f.count.Load())
 		}
-	}
-	want[any](f.fixture, 200, "PATCH", "/categories/Slack", `{"allowed_members":{"add":["*"]}}`)
-	got := statusesOf(f.request("?what_if=true", adminapi.Invite{WithoutPassword: true}))
-	if !strings.Contains(got, "guest skipped") {
-		t.Errorf("after everybody is admitted: %s", got)
 	}
 	want[admin.Problem](f.fixture, 400, "POST", "/invitations", `{"list":"a@contoso.test","without_password":true}`)
 }
@@ -214,6 +207,10 @@ func TestPastedAddresses(t *testing.T) {
 		if got != wanted {
 			t.Errorf("%s gives %s: %s", members, got, answer.Body)
 		}
+	}
+	group := want[objects.Group](f, 201, "POST", "/groups", `{"name":"Tax","email":"Tax <tax@contoso.test>"}`)
+	if group.Email != "tax@contoso.test" {
+		t.Errorf("the group has the mail address %q", group.Email)
 	}
 	problem := want[admin.Problem](f, 400, "POST", "/users", `{"user":"Dan Fox"}`)
 	if strings.Contains(strings.ToLower(problem.Detail), "sip") {

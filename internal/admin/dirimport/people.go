@@ -241,10 +241,13 @@ func (t *peopleTable) personOf(row *chat.ImportRow, cells []string) (Person, err
 		person.Account = account.Address
 	}
 	name := cmp.Or(row.DisplayName, personname.Join(row.Name, row.GivenName, row.Surname))
-	if !strings.EqualFold(name, person.Mail) && !strings.EqualFold(name, person.Account) {
-		person.Name, err = addresslist.ParseName(name)
+	if strings.Contains(name, "\ufffd") || strings.ContainsFunc(name, plain.Steers) {
+		return Person{}, fmt.Errorf("the name %.80q has a broken or invisible character", name)
 	}
-	return person, err
+	if !strings.EqualFold(name, person.Mail) && !strings.EqualFold(name, person.Account) {
+		person.Name = name
+	}
+	return person, nil
 }
 
 // isPastedList reports whether the start of a file has addresses, and no header.

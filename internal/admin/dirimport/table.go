@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"parley/internal/text/addresslist"
+	"parley/internal/text/personname"
 	"parley/internal/text/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
@@ -277,7 +278,7 @@ func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip stri
 		}
 		hasNoName := row.DisplayName == "" && row.Name+row.GivenName+row.Surname == ""
 		if hasNoName && said[colNickname] != "" {
-			setField(&row, "display_name", said[colNickname])
+			setField(&row, "display_name", personname.Tidy(said[colNickname]))
 		}
 	} else if row.Name == "" && !t.has("name") && said["display_name"] != "" { // exported groups of Entra
 		row.Name, row.Has = said["display_name"], row.Has|bulk.HasName
@@ -330,7 +331,7 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 		if lost.MatchString(value) {
 			return errLost
 		}
-		setField(row, column, value)
+		setField(row, column, personname.Tidy(value))
 	default:
 		setField(row, column, value)
 	}

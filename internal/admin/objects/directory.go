@@ -48,7 +48,7 @@ type GroupChange struct {
 func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 	apply := func(s *chat.State, c *GroupChange, i event.GroupInfo) (event.GroupInfo, error) {
 		Set(&i.Description, c.Description)
-		Set(&i.Email, c.Email)
+		setMail(&i.Email, c.Email)
 		Set(&i.ClaimValue, c.ClaimValue)
 		if err := s.CheckFormat(&event.GroupChanged{Info: event.GroupInfo{ClaimValue: i.ClaimValue}}); err != nil {
 			return i, err

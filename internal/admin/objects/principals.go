@@ -127,6 +127,13 @@ func unwrapped(s *chat.State, text string) string {
 	return person.Address
 }
 
+// setMail is Set for a mail address, which may be pasted.
+func setMail(field, value *string) {
+	if Set(field, value); value != nil {
+		*field = addresslist.Bare(*field)
+	}
+}
+
 // mayBeList tells "Traders, Ann <ann@example.com>" from the one person "Lee, Ann <ann@example.com>". If a list passed
 // for a name, its first entries would be lost.
 func mayBeList(s *chat.State, text string, person addresslist.Person) bool {

@@ -302,10 +302,7 @@ func (e *Env) Secret(s *chat.State, u event.Principal, password string) (event.S
 // account applies a change to the fields of an account.
 func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.UserInfo) (event.UserInfo, event.Secret, error) {
 	Set(&i.DisplayName, c.DisplayName)
-	Set(&i.Email, c.Email)
-	if c.Email != nil {
-		i.Email = addresslist.Bare(i.Email)
-	}
+	setMail(&i.Email, c.Email)
 	Set(&i.Enabled, c.EnablePersistentChat)
 	if _, live := s.Source(i.Origin.Directory); !live && c.EnablePersistentChat != nil { // no run will ever enable it
 		i.Origin.Off = false

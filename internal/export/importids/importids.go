@@ -27,6 +27,23 @@ func SlackRoom(conversation string) event.RoomID {
 	return event.RoomID(Converted("slack", "room", conversation))
 }
 
+// SlackUser returns the id by which a pool finds the account that it has made for a user of Slack, whatever the address
+// is by then.
+func SlackUser(user string) event.UserID { return event.MakeUserID("slack\n" + user) }
+
+// SlackGuestsEnding ends the name of a category whose rooms had guests in Slack.
+const SlackGuestsEnding = " with guests"
+
+// LyncXMLCategory is the category of the rooms in Lync's compliance files.
+var LyncXMLCategory = event.CategoryID(Converted("lyncxml", "category"))
+
+// IsSlackCategory reports whether a category comes from Slack, whatever its name is by now. Only two conversions derive
+// the ids of categories; pools and Microsoft's databases make random ones.
+func IsSlackCategory(id event.CategoryID) bool {
+	parsed, err := uuid.Parse(string(id))
+	return err == nil && parsed.Version() == 5 && parsed.Variant() == uuid.RFC4122 && id != LyncXMLCategory
+}
+
 // Successor returns the id under which a removed room is imported again. With the old id, a room and a message id
 // would name two messages in the audit log.
 func Successor(id event.RoomID) event.RoomID {

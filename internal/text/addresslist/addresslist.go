@@ -140,7 +140,7 @@ func nameInCells(cells []string) (string, error) {
 	if len(cells) > 1 && len(words) > 2 {
 		return "", errColumns
 	}
-	return ParseName(strings.Join(words, " "))
+	return parseName(strings.Join(words, " "))
 }
 
 // joinSurnames undoes the split of "Lee, Ann <ann@example.com>", which Outlook writes without quotes.

@@ -8,9 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"parley/internal/text/mailaddr"
+	"parley/internal/text/personname"
 	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 	"parley/log/event"
@@ -59,7 +58,7 @@ func parseEntry(text string, readAddress func(string) (string, error)) (people [
 	case name != "" && !bracketed && !isFullName(name): // probably an address with a space in it
 		return nil, noAddress(text)
 	}
-	if people[0].Name, err = ParseName(name); err != nil {
+	if people[0].Name, err = parseName(name); err != nil {
 		return nil, err
 	}
 	return people, nil
@@ -95,9 +94,8 @@ func parseAddress(text string) (string, error) {
 	return address, nil
 }
 
-// ParseName reads the name of a person.
-func ParseName(text string) (string, error) {
-	name := norm.NFC.String(strings.Join(strings.Fields(text), " "))
+func parseName(text string) (string, error) {
+	name := personname.Tidy(text)
 	paired := strings.Count(name, "(") == strings.Count(name, ")") && strings.Count(name, `"`)%2 == 0
 	if !paired || strings.ContainsAny(name, "@<>\ufffd") || strings.ContainsFunc(name, plain.Steers) {
 		return "", fmt.Errorf("%.80q is no name; write Ann Lee <ann@example.com>", name)

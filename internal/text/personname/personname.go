@@ -1,7 +1,14 @@
-// Package personname makes the display name of a person whose list has none.
+// Package personname makes display names of what lists of people say.
 package personname
 
-import "strings"
+import (
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Tidy returns a name with composed letters, and with one plain space between its words.
+func Tidy(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
 
 // Join puts the name of a person together from the columns of a table. Beside only one of the other two, a column
 // "Name" may have the missing part.
@@ -14,5 +21,5 @@ func Join(name, given, surname string) string {
 	case given == "" && !strings.Contains(name, surname):
 		name += " " + surname
 	}
-	return strings.TrimSpace(name)
+	return Tidy(name)
 }

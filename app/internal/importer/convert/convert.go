@@ -20,6 +20,7 @@ import (
 	"parley/internal/export/exportformat"
 	"parley/internal/export/importids"
 	"parley/internal/export/wordcheck"
+	"parley/internal/text/addresslist"
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
 )
@@ -196,6 +197,6 @@ func Address(text, domain string) (event.Principal, bool) {
 	if !strings.Contains(text, "@") {
 		text += "@" + domain
 	}
-	p := event.UserPrincipal(text)
+	p := event.UserPrincipal(addresslist.Bare(text))
 	return p, plan.IsUser(p)
 }

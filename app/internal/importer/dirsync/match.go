@@ -265,7 +265,7 @@ func (c *comparison) wish(o *dirimport.Object, it *item) wish {
 	case o.Address == "":
 		unusable = c.noAddress
 	case !isAddress(w.address):
-		c.setAside(o, "%.200q in %s is not a SIP address", o.Address, o.AddressFrom)
+		c.setAside(o, "%.200q in %s is not an address", o.Address, o.AddressFrom)
 		unusable = badAddress
 	case string(w.address) == c.before.PoolURI():
 		c.setAside(o, "%s in %s is the address of the pool", o.Address, o.AddressFrom)

@@ -18,12 +18,13 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
 // category has the rooms of all compliance files.
-var category = event.CategoryID(convert.ID("lyncxml", "category"))
+var category = importids.LyncXMLCategory
 
 // Nouns of the report, besides the kinds of rows.
 const (

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/log/event"
 )
 
@@ -29,7 +30,7 @@ func (c *conversion) findGuestAccounts(spaces []*workspace) {
 
 // Ends of the names of categories.
 const (
-	withGuests       = " with guests"
+	withGuests       = importids.SlackGuestsEnding
 	acrossWorkspaces = " across workspaces"
 )
 

@@ -12,6 +12,7 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/log/event"
 )
 
@@ -53,9 +54,6 @@ func (p *person) name() string {
 
 // active reports whether somebody gets rights.
 func (p *person) active() bool { return !bool(p.Deleted || p.Bot) }
-
-// lastingID returns the id by which a pool finds the account that it has made for a user, whatever the address is by then.
-func lastingID(key string) event.UserID { return event.MakeUserID("slack\n" + key) }
 
 // guest reports whether somebody is a guest in every workspace.
 func (p *person) guest() bool { return bool(p.Guest || p.OneRoom || p.Stranger || p.Invited) }
@@ -177,7 +175,7 @@ func (c *conversion) giveAddresses() {
 		case address == "":
 			c.giveStandIn(p, "it has no e-mail address, so it has a stand-in; --addresses gives it the right one")
 		case bool(p.Deleted) && owners[address] > 1:
-			p.address = address.Park(lastingID(id))
+			p.address = address.Park(importids.SlackUser(id))
 			c.w.Changed(accountNoun, "it is deactivated, and another user has the same e-mail address, "+
 				"so it gets a placeholder address", address.Address()+" "+id)
 		case claims[address] > 1:
@@ -253,7 +251,7 @@ func (c *conversion) addPeople() {
 			c.addLeaver(p)
 			continue
 		}
-		u := exportformat.User{User: p.address, ID: lastingID(id), DisplayName: p.name(),
+		u := exportformat.User{User: p.address, ID: importids.SlackUser(id), DisplayName: p.name(),
 			GivenName: p.Profile.FirstName, Surname: p.Profile.LastName, Enabled: p.active()}
 		if p.given != nil {
 			u.ID, u.Given = p.given.ID, true
@@ -292,7 +290,7 @@ func (c *conversion) addStatuses(spaces []*workspace) {
 			continue
 		}
 		added[p.address] = true
-		v := exportformat.Status{User: p.address, ID: lastingID(id), Guest: active[p.address]}
+		v := exportformat.Status{User: p.address, ID: importids.SlackUser(id), Guest: active[p.address]}
 		v.Deactivated = !v.Guest
 		if p.given != nil {
 			v.ID = p.given.ID
@@ -307,6 +305,6 @@ func (c *conversion) addLeaver(p *person) {
 		c.w.LeftOut(accountNoun, "it is deactivated, and has no messages or reactions", p.ID)
 		return
 	}
-	c.w.FormerAddress(exportformat.FormerAddress{User: p.address, ID: lastingID(p.ID), DisplayName: p.name()})
+	c.w.FormerAddress(exportformat.FormerAddress{User: p.address, ID: importids.SlackUser(p.ID), DisplayName: p.name()})
 	c.w.Imported(accountNoun, 1)
 }

@@ -407,7 +407,7 @@ func TestOlderCopy(t *testing.T) {
 func TestOddEntries(t *testing.T) {
 	const sip = "msRTCSIP-PrimaryUserAddress"
 	for words, do := range map[string]func(*content){
-		"is not a SIP address":       func(c *content) { c.Entry("ann").Set(sip, "ann at work") },
+		"is not an address":          func(c *content) { c.Entry("ann").Set(sip, "ann at work") },
 		"its address sip:ann@":       func(c *content) { c.User("odd", staff).Set(sip, "sip:ANN@contoso.test") },
 		"no lasting id":              func(c *content) { c.Entry("Desk").Set("objectGUID", "short") },
 		"the same id as CN=ann":      func(c *content) { c.User("odd", staff).Set("objectGUID", c.Entry("ann").Values["objectGUID"]...) },

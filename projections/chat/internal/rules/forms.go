@@ -83,7 +83,8 @@ func CheckPrincipal(what string, p event.Principal) error {
 	if id, ok := p.Unit(); ok && event.IsGUID(string(id)) {
 		return nil
 	}
-	return refusal.Refuse(refusal.CodeInvalid, "%s%q is not a principal; use \"sip:user@domain\", \"domain:NAME\", \"group:GUID\", \"ou:GUID\" or \"*\", in lower case", what, p)
+	return refusal.Refuse(refusal.CodeInvalid, "%s%q is not a principal; use \"user@domain\", "+
+		"\"domain:NAME\", \"group:GUID\", \"ou:GUID\" or \"*\", in lower case", what, p)
 }
 
 // CheckPrincipals refuses a list that is too long or has an invalid principal.

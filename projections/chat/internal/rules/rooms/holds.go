@@ -149,7 +149,8 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 			continue
 		}
 		if !state.IsUser(p) || rules.CheckLine("author of "+what, string(p), rules.MaxPrincipalBytes) != nil {
-			return refusal.Refuse(refusal.CodeInvalid, "cannot set %s: the author %q is not an address; use \"sip:user@domain\" in lower case", what, p).About(p)
+			return refusal.Refuse(refusal.CodeInvalid,
+				"cannot set %s: the author %q is not an address; use \"user@domain\" in lower case", what, p).About(p)
 		}
 	}
 	info.Rooms, info.Categories, info.Authors = state.Sorted(info.Rooms), state.Sorted(info.Categories), state.Sorted(info.Authors)
