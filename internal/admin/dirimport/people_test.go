@@ -43,6 +43,7 @@ var pastedLists = [][2]string{
 	{"Staff\nEmail,Name\nb@x.test,Bo, Jr\n,Cy\nann@x.test,Ann Lee", "skipped 1|line 3|line 4|" + annLee},
 	{"Name,Email\nAnn \"Annie\" Lee,ann@x.test\nBo (Tax, Law),b@x.test",
 		`Ann "Annie" Lee=ann@x.test|Bo (Tax, Law)=b@x.test`},
+	{"Email,Display name\nb@x.test,Bo @ Leeds :-)\nc@x.test,A\u202eB", "Bo @ Leeds :-)=b@x.test|line 3"},
 	{",Name,Email,Kind,Remote,Member,Password\n0,Ann Lee,ann@x.test,Employee,often,yes,secret", annLee},
 	{"Email (manager),E-mail address,Full name\nboss@x.test,ann@x.test,Ann Lee", annLee},
 	{"Name,Email\nAnn Lee,ann@x.test\nb@x.test\nEmail;Enabled\nc@x.test;no", annLee + "|=b@x.test|skipped 5"},
@@ -126,6 +127,7 @@ ann@x.test,Ann,Lee,Ann Lee,ann@home.test,1 Microsoft way,Redmond
 	"German": "Mitarbeiter;;\nVorname;Name;E-Mail-Adresse;Status\n" +
 		"Ann;Lee;ann@x.test;aktiv\nO;Old;o@x.test;ausgeschieden\n",
 	"one known column": "Team;E-mail;Boss\nTax;Ann Lee <ann@x.test>;boss@x.test\n",
+	"untidy name":      "Email,Display name\nann@x.test,Ann \u00a0Lee\n",
 	"Outlook":          "Ann Lee <ann@x.test>;\n",
 }
 
