@@ -140,6 +140,18 @@ func TestNewLeaderSparesAMailThatIsUnderWay(t *testing.T) {
 	}
 }
 
+func TestLeaderWithoutWebClientSendsNoBrokenLink(t *testing.T) {
+	f := newInviter(t, nil)
+	f.owe("ann")
+	leader := f.newNode(f.pool)
+	leader.Sender.PageURL = func() string { return "" }
+	err := leader.Round(t.Context())
+	_ = leader.Sender.Job().Run(t.Context())
+	if err == nil || f.count.Load() != 0 || f.listed("") != "ann queued" {
+		t.Errorf("%v, with %d mails, and the list has %q", err, f.count.Load(), f.listed(""))
+	}
+}
+
 func TestRefusedMailboxShowsUntilItWorksOrChanges(t *testing.T) {
 	f := newInviter(t, nil)
 	refusal := func() string { return want[objects.User](f.fixture, 200, "GET", "/users/gone", "").MailRefused }

@@ -48,6 +48,9 @@ func (v *Inviter) Round(ctx context.Context) error {
 	if len(all) == 0 {
 		return nil
 	}
+	if v.Sender.PageURL() == "" {
+		return errors.New("invitations wait, because the leader has no address for their links; set public_url")
+	}
 	queued, accepts := v.Sender.Keys(), true
 	for _, owed := range all {
 		key := fmt.Sprint("invitation ", owed.User, " ", owed.Offset)
