@@ -44,6 +44,7 @@ var pastedLists = [][2]string{
 	{"Name,Email\nAnn \"Annie\" Lee,ann@x.test\nBo (Tax, Law),b@x.test",
 		`Ann "Annie" Lee=ann@x.test|Bo (Tax, Law)=b@x.test`},
 	{"Email,Display name\nb@x.test,Bo @ Leeds :-)\nc@x.test,A\u202eB", "Bo @ Leeds :-)=b@x.test|line 3"},
+	{"Email,Display name\nb@x.test,\"Bo\nc@x.test,Cy\"", "line 2"},
 	{",Name,Email,Kind,Remote,Member,Password\n0,Ann Lee,ann@x.test,Employee,often,yes,secret", annLee},
 	{"Email (manager),E-mail address,Full name\nboss@x.test,ann@x.test,Ann Lee", annLee},
 	{"Name,Email\nAnn Lee,ann@x.test\nb@x.test\nEmail;Enabled\nc@x.test;no", annLee + "|=b@x.test|skipped 5"},

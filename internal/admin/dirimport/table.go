@@ -331,6 +331,9 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 		if lost.MatchString(value) {
 			return errLost
 		}
+		if strings.Contains(value, "\n") && strings.Contains(value, "@") {
+			return errors.New("the name has several lines and an address; look for a stray quotation mark")
+		}
 		setField(row, column, personname.Tidy(value))
 	default:
 		setField(row, column, value)
