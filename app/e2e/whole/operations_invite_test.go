@@ -34,7 +34,11 @@ func inviteAndImport(w *world) {
 		return users
 	}
 	reply := w.send(w.admin(), `POST /invitations {"list":%q}`, list)
-	if !reply.OK() || !pooltest.Decode[adminapi.Invitations](w.t, reply).People[0].IsInvited() {
+	if !reply.OK() {
+		return
+	}
+	// A rule may refuse the colleague. A list that is not understood must not end the comparison.
+	if pooltest.Decode[adminapi.Invitations](w.t, reply).People[0].Status == adminapi.InviteeFailed {
 		return
 	}
 	invited := admitted()
