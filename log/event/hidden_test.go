@@ -32,8 +32,6 @@ var open = map[string]string{
 	"index_committed.Root": "a salted hash, with which verifiers compare a proof",
 
 	"enrolment_link_issued.SHA256": "of 256 random bits",
-
-	"invitation_owed.Language": "one of the few in which the program writes mails",
 }
 
 func saltedEntry(t *testing.T, e Event) (*Entry, []byte) {

@@ -6,8 +6,8 @@ package event
 //wiregen:kind 154
 type InvitationOwed struct {
 	User     Principal `wire:"1" siem:"send"`
-	Provider bool      `wire:"2" json:",omitempty" siem:"send"` // the link leads to single sign-on, and sets no password
-	Language string    `wire:"3" json:",omitempty"`             // of the mail, unless User has chosen one
+	Provider bool      `wire:"2" json:",omitempty" siem:"send"`    // the link leads to single sign-on
+	Language string    `wire:"3" json:",omitempty" hidden:"label"` // of the mail, unless User has chosen one
 }
 
 func (*InvitationOwed) traits() KindTraits {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 
@@ -47,7 +46,7 @@ func TestInviteAfterSlackImport(t *testing.T) {
 				skipped = append(skipped, name)
 			}
 		}
-		if !slices.Equal(invited, []string{"ida"}) || !slices.Equal(skipped, []string{"guest", "nomail.u2", "roomless"}) {
+		if strings.Join(invited, " ") != "ida" || strings.Join(skipped, " ") != "guest nomail.u2 roomless" {
 			t.Errorf("after %q: invited %q, skipped %q", change, invited, skipped)
 		}
 	}
