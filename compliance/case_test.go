@@ -115,6 +115,9 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 	if k == rsmfKind {
 		d.Files, d.Accounts = extensionFiles{l}, l.State()
 	}
+	if l.State().HasGuests() {
+		d.Accounts = l.State()
+	}
 	if l.custodians {
 		d.Now = l.State()
 	}

@@ -223,8 +223,9 @@ func (t *typing) inside(word string, n int, text string) {
 	room := []xccos.ChanIB{{URI: chat.RoomURI(t.c.front.backend.State().Domain(), t.room)}}
 	switch word {
 	case "join", "who":
-		t.ask(xccos.CmdGetPL, &xccos.Data{Chans: room},
-			func(_ *chat.State, d *xccos.Data) string { return display.Who(d) })
+		t.ask(xccos.CmdGetPL, &xccos.Data{Chans: room}, func(st *chat.State, d *xccos.Data) string {
+			return strings.TrimSpace(display.Who(d) + "\n" + display.GuestReaders(st, t.room))
+		})
 	case "last":
 		t.ask(xccos.CmdBCContext, &xccos.Data{Chans: room, Context: &xccos.BCQ{Last: &xccos.Count{N: uint32(n)}}},
 			func(_ *chat.State, d *xccos.Data) string { return display.Last(d) })

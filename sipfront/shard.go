@@ -255,6 +255,9 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 		if _, aboutUser := a.News.(*notices.RightsChanged); aboutUser { // the client must know that user
 			s.updateRoster(d)
 		}
+		if _, isChange := a.News.(*notices.RoomChanged); isChange && d.plain {
+			d.moveTo(d.window.titled(a.after, a.Room))
+		}
 		if !d.plain {
 			a.send(d, post)
 		} else if text := a.text(d); text != "" {

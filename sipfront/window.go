@@ -21,23 +21,31 @@ const plainInterval = 4 * time.Minute
 // A window is the sender of a plain dialog's messages. The client shows them under its address.
 type window struct {
 	address  string
+	name     string // of the room, when the window was opened
 	from     string // the value of From, without a tag
 	capacity display.Capacity
 }
 
-// windowAt returns the window of a room at an address, or at the room's GUID if that address is "" or cannot be sent.
-func (c *client) windowAt(m *flow.Message, room *chat.Room, address string) window {
-	st, title := c.front.backend.State(), room.Info.Name
-	if len(st.GuestsIn(room.ID)) > 0 {
+// titled returns the window with a title that says whether guests can read its room.
+func (w window) titled(st *chat.State, room event.RoomID) window {
+	title := w.name
+	if len(st.GuestsIn(room)) > 0 {
 		title += " (with guests)"
 	}
+	w.from = `"` + quoteText(title) + `" <` + w.address + ">"
+	return w
+}
+
+// windowAt returns the window of a room at an address, or at the room's GUID if that address is "" or cannot be sent.
+func (c *client) windowAt(m *flow.Message, room *chat.Room, address string) window {
+	st := c.front.backend.State()
 	if !plainURI([]byte(address)) {
 		if address = c.front.chatURI(st); room.ID != "" {
 			address = chat.RoomAddress(st.Domain(), room.ID)
 		}
 	}
-	return window{address: address, from: `"` + quoteText(title) + `" <` + address + ">",
-		capacity: display.CapacityOf(string(m.Get(flow.UserAgent)), address, true, c.byDatagrams(m))}
+	capacity := display.CapacityOf(string(m.Get(flow.UserAgent)), address, true, c.byDatagrams(m))
+	return window{address: address, name: room.Info.Name, capacity: capacity}.titled(st, room.ID)
 }
 
 // moveTo makes the further messages of a plain dialog appear in a window. It runs on the shard's goroutine.

@@ -131,7 +131,11 @@ func Join(st *chat.State, sipe bool, rooms []event.RoomID, failed []xccos.FIB) *
 		if !r.Quiet {
 			in = occupants(st, st.Roster(r.ID), sipe)
 		}
-		roster.Add(block(st, &r), in)
+		about := block(st, &r)
+		if sipe { // Pidgin's window shows no description
+			about.Topic = display.GuestReaders(st, r.ID)
+		}
+		roster.Add(about, in)
 	}
 	roster.Data.Failed = failed
 	return &roster.Data
@@ -166,7 +170,7 @@ func Found(st *chat.State, user event.Principal, rooms []event.RoomID, limit int
 		if !ok || !st.Rights(id, user).See {
 			continue
 		}
-		size += 700 + len(r.Info.Name) + len(r.Info.Description)
+		size += 700 + len(r.Info.Name) + len(display.Description(st, &r))
 		if len(data.Chans) == limit || size > listBytes {
 			data.Search = &xccos.QIB{More: true}
 			break

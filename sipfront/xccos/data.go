@@ -179,7 +179,7 @@ type ChanIB struct {
 	URI                 string
 	Name                string
 	Description         string
-	Topic               string // first generation only
+	Topic               string // only for the first generation and pidgin-sipe
 	Override            string // overridemembers: "false" or missing; its purpose is not known
 	Parent              string // category URI
 	Behavior            string // BehaviorNormal, BehaviorAuditorium

@@ -37,7 +37,8 @@ type newServer struct {
 	PasswordLink string `json:"password_link"` // of the administrator
 }
 
-func startNewServer(t *testing.T) *newServer {
+// initServer sets a server up, and does not start it.
+func initServer(t *testing.T) *newServer {
 	s := &newServer{place: start(t)}
 	out, err := exec.Command(s.parley, "init", "--dir", s.dir, "--host", "localhost", "--domain", "example.com",
 		"--admin", "alice", "--https-port", fmt.Sprint(s.base+1), "--base-port", fmt.Sprint(s.base),
@@ -45,16 +46,28 @@ func startNewServer(t *testing.T) *newServer {
 	if err := errors.Join(err, json.Unmarshal(out, s)); err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+func startNewServer(t *testing.T) *newServer {
+	s := initServer(t)
 	mailServer := fmt.Sprint("localhost:", s.base+2)
 	run(t, exec.Command("/usr/bin/python3", "-m", "aiosmtpd", "--nosetuid", "--listen", mailServer,
 		"--tlscert", filepath.Join(s.dir, "cert.pem"), "--tlskey", filepath.Join(s.dir, "key.pem"),
 		"--class", "aiosmtpd.handlers.Mailbox", s.dir+"-mail"))
+	s.serve(t, mailServer, "ca_file: ca.pem")
+	return s
+}
+
+// serve starts the server, and waits for it and its mail server. security is a setting of the mail server.
+func (s *newServer) serve(t *testing.T, mailServer, security string) {
 	const settings = `
-mail_servers: [{name: relay, address: %q, ca_file: ca.pem}]
+mail_servers: [{name: relay, address: %q, %s}]
 mail: {server: relay, from: chat@example.com, missed_after: 1s}
 `
 	config, err := os.ReadFile(s.Config)
-	if err := errors.Join(err, os.WriteFile(s.Config, fmt.Appendf(config, settings, mailServer), 0o600)); err != nil {
+	config = fmt.Appendf(config, settings, mailServer, security)
+	if err := errors.Join(err, os.WriteFile(s.Config, config, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	run(t, exec.Command(s.parley, "serve", "--config", s.Config))
@@ -64,7 +77,6 @@ mail: {server: relay, from: chat@example.com, missed_after: 1s}
 		status := exec.Command(s.parley, "pool", "status", "--dir", s.dir)
 		return err == nil && connection.Close() == nil && status.Run() == nil
 	})
-	return s
 }
 
 // mailFor waits for a mail whose subject has some words, and returns its text.

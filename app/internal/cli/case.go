@@ -146,6 +146,10 @@ func (a *app) caseExportCmd() *cobra.Command {
 			a.Warn(ediscovery.NoJoinsWarning)
 		}
 		a.warnOfOlderVerifier(recipient, w.VerdictCover, w.Checked)
+		if w.LacksGuestList {
+			a.Warn("guests wrote or could read messages of this export, but it does not list them. " +
+				"Only an export for parley-verify 0.7 has guests.csv")
+		}
 		if a.JSON {
 			return a.Emit(w)
 		}

@@ -22,8 +22,8 @@ const (
 
 func (r *verifierRelease) addTo(cmd *cobra.Command) {
 	cmd.Flags().Var(r, "for-verifier", "`RELEASE` of the recipient's parley-verify: with 0.6, an eDiscovery export "+
-		"names no mentioned people, and warns if it reveals more than it would with 0.7; 0.5 also leaves out the "+
-		"cover with the verdict, unless that would conceal a loss or a trial copy; default: 0.7")
+		"names no guests or mentioned people, and warns if it reveals more than it would with 0.7; 0.5 also leaves "+
+		"out the cover with the verdict, unless that would conceal a loss or a trial copy; default: 0.7")
 }
 
 func (r *verifierRelease) String() string { return string(*r) }

@@ -66,7 +66,7 @@ func (m *slackMove) move(options ...string) (said string) {
 	return m.run(append([]string{"data", "import", m.convert(), "--force", "--json"}, options...)...)
 }
 
-func (m *slackMove) convert() (converted string) {
+func (m *slackMove) convert(options ...string) (converted string) {
 	m.t.Helper()
 	files := fstest.MapFS{}
 	for name, content := range m.export {
@@ -76,7 +76,8 @@ func (m *slackMove) convert() (converted string) {
 	if err := os.CopyFS(source, files); err != nil {
 		m.t.Fatal(err)
 	}
-	parley(m.t, 0, "data", "convert", source, "--from", "slack", "--domain", "contoso.test", "--out", file)
+	command := []string{"data", "convert", source, "--from", "slack", "--domain", "contoso.test", "--out", file}
+	parley(m.t, 0, append(command, options...)...)
 	return file
 }
 

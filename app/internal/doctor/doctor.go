@@ -161,6 +161,7 @@ func Examine(f Facts) []Finding {
 	devicePasswords(f, &out)
 	singleSignOn(f, &out)
 	duplicateAccounts(f, &out)
+	guests(f, &out)
 	unsafeSecrets(f, &out)
 	complianceControls(f, &out)
 	participants(f, &out)

@@ -21,6 +21,7 @@ type SignInFacts struct {
 	SingleSignOn *adminapi.SingleSignOn
 	DeviceRule   *adminapi.DeviceRule
 	Duplicates   []adminapi.DuplicateAccount
+	Guests       []Guest // those who may chat
 }
 
 // askSignIn asks what the caller may read. Nodes before release 0.5 know none of it.
@@ -34,6 +35,9 @@ func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f 
 	}
 	if err == nil && slices.Contains(may, roles.UserRead) {
 		err = c.Do(ctx, apiclient.Get(nil, "duplicate-accounts"), &f.Duplicates)
+	}
+	if err == nil && slices.Contains(may, roles.UserRead) {
+		f.Guests, err = askGuests(ctx, c)
 	}
 	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
 		return f, nil

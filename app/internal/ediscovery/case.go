@@ -93,6 +93,7 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 	}
 	w, err = describe(os.DirFS(out), earlier, out)
 	w.Later, w.Newer, w.Unshown, w.Vouched = last.Later, last.Newer, last.Unshown, last.Vouched
+	w.LacksGuestList = last.LacksGuestList
 	return w, err
 }
 

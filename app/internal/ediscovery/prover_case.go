@@ -134,7 +134,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if l := c.Corrected(); l.Messages > 0 {
 		lacks.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
-	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
+	lacks.Unshown, lacks.Vouched, lacks.GuestList = made.Unshown, made.Vouched, made.LacksGuestList
 	return lacks, nil
 }
 

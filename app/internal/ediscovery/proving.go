@@ -61,6 +61,8 @@ type Written struct {
 	Newer   *adminapi.CorrectedLater `json:"corrected_later,omitempty"`
 	Unshown contents.Kinds           `json:"not_in_format,omitempty"`
 	Vouched int                      `json:"only_signed,omitempty"`
+	// LacksGuestList says that a case has guests, but is for a verifier that does not know their list.
+	LacksGuestList bool `json:"lacks_guest_list,omitempty"`
 	// Indexed says that a case of only the selected events proves by the pool's index that they are all.
 	Indexed bool `json:"complete_by_index,omitempty"`
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.

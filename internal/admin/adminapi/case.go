@@ -134,6 +134,8 @@ type CaseLacks struct {
 	Newer   *CorrectedLater
 	Unshown map[string]int // events by kind that the format cannot have
 	Vouched int            // with SelectedOnly: events that only the signature of the case vouches for
+
+	GuestList bool // the case has guests, but the version that was asked for cannot list them
 }
 
 // CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,

@@ -279,6 +279,8 @@ type WhoObject struct {
 	Name              string          `json:"name" doc:"display name of a user, name of a group or unit"`
 	DistinguishedName string          `json:"distinguished_name" doc:"empty: none"`
 	Exists            bool            `json:"exists" doc:"false: it no longer exists in the directory"`
+
+	Guest bool `json:"guest,omitempty" doc:"it is a guest's account"`
 }
 
 // MarshalJSON writes a string or an object.
@@ -334,6 +336,7 @@ func (v View) list(ps []event.Principal) []Who {
 // WhoIs returns the details of a principal.
 func WhoIs(s *chat.State, p event.Principal) WhoObject {
 	o := WhoObject{Principal: p, Kind: "user", Exists: s.Directory().Exists(p), DistinguishedName: s.DistinguishedName(p)}
+	o.Guest = s.IsGuest(p)
 	if id, ok := p.Group(); ok {
 		o.Kind = "group"
 		if g := s.Directory().Group(id); g != nil {

@@ -86,6 +86,8 @@ func (c *Case) Unbroken(name string) bool {
 type Written struct {
 	Unshown contents.Kinds // selected events that the format cannot have
 	Vouched int            // in a selection: events that only the signature of the case vouches for
+
+	LacksGuestList bool // the case has guests, but its format cannot list them
 }
 
 // file is a file of the case while it is written.

@@ -11,7 +11,7 @@ import (
 
 // learnGuests notes the guests who have written, or could read, the present event of a cut, if the files show it.
 func (w *writing) learnGuests(cut compliance.Cut, e *event.Envelope) {
-	if !w.Knows07 || w.Accounts == nil || !w.Accounts.HasGuests() || slices.Contains(w.Withheld, e.Room) {
+	if w.Accounts == nil || !w.Accounts.HasGuests() || slices.Contains(w.Withheld, e.Room) {
 		return
 	}
 	message, isMessage := event.MessageOf(e)
@@ -29,9 +29,18 @@ func (w *writing) learnGuests(cut compliance.Cut, e *event.Envelope) {
 	}
 }
 
-// writeGuests writes the list of guests, if the case has any.
+// listedGuests returns the guests that the case names. Earlier verifiers would refuse the list.
+func (w *writing) listedGuests() []guestlist.Guest {
+	if !w.Knows07 {
+		return nil
+	}
+	return w.guests.Guests
+}
+
+// writeGuests writes the list of guests, if the case has one.
 func (w *writing) writeGuests() error {
-	if len(w.guests.Guests) == 0 {
+	w.LacksGuestList = len(w.listedGuests()) < len(w.guests.Guests)
+	if len(w.listedGuests()) == 0 {
 		return nil
 	}
 	_, err := w.whole(guestlist.File, w.guests.CSV())

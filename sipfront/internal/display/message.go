@@ -148,7 +148,7 @@ func ordinal(n int) string {
 
 func messageOf(st *chat.State, by event.Principal, at event.Time) string {
 	author, name := st.Author(by, at)
-	return "the message of " + Name(cmp.Or(name, author.Address()))
+	return "the message of " + Name(Marked(st, author, cmp.Or(name, author.Address())))
 }
 
 // quoteLength is how many characters of a message a quote has.

@@ -196,7 +196,7 @@ func (d *Device) sendTextOrLink(ctx context.Context, st *chat.State, id event.Ro
 // senderOf returns the From of a conversation's messages.
 func (d *Device) senderOf(st *chat.State, room *chat.Room) sender {
 	partners := gate.Partners(st, room, d.user)
-	return sender{address: d.addressOf(st, room, partners), name: names(partners)}
+	return sender{address: d.addressOf(st, room, partners), name: names(st, partners)}
 }
 
 // addressOf returns the address from which the messages of a conversation come. An answer goes to that address, so it

@@ -10,6 +10,7 @@ import (
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory"
 	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
@@ -48,7 +49,7 @@ func postText(st *chat.State, room *chat.Room, user event.Principal, p *xccos.Po
 	if at, ok := xccos.ParseTime(p.TS); ok && with.missed {
 		text = at.UTC().Format("[Sent 2006-01-02 15:04:05 UTC] ") + text
 	}
-	return audience(st, room, user) + text
+	return audience(st, room, user) + guestLabel(st, room, event.Principal(p.Author)) + text
 }
 
 // audience says who reads an answer, unless that is one person.
@@ -56,13 +57,21 @@ func audience(st *chat.State, room *chat.Room, user event.Principal) string {
 	if room.Info.Direct <= 2 {
 		return ""
 	}
-	return "[Group: " + names(gate.Partners(st, room, user)) + " and you] "
+	return "[Group: " + names(st, gate.Partners(st, room, user)) + " and you] "
 }
 
-func names(partners []gate.Partner) string {
+// guestLabel goes before a guest's text in a conversation of two. Many clients do not show the name in From.
+func guestLabel(st *chat.State, room *chat.Room, author event.Principal) string {
+	if room.Info.Direct > 2 || !st.IsGuest(author) {
+		return ""
+	}
+	return "[Guest of " + directory.Domain(author) + "] "
+}
+
+func names(st *chat.State, partners []gate.Partner) string {
 	var all []string
 	for _, p := range partners {
-		all = append(all, display.Name(p.Name))
+		all = append(all, display.Name(display.Marked(st, p.User, p.Name)))
 	}
 	return strings.Join(all, ", ")
 }

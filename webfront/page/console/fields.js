@@ -25,7 +25,7 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  *   It is then shown as on and locked, and its value stays what the user had chosen
  * @property {boolean} [more] it is under "More settings"
  *
- * @typedef {{principal: string, kind: string, name: string, exists: boolean}} Who
+ * @typedef {{principal: string, kind: string, name: string, exists: boolean, guest?: boolean}} Who
  * @typedef {() => Record<string, any>} ReadForm returns what all fields of the form have now
  * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any,
  *   chosen?: () => string[], imply?: (on: boolean) => void}} Widget
@@ -34,7 +34,8 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  */
 
 /** @param {Who} who */
-export const nameOfWho = (who) => (who.kind === "everyone" ? "Everyone" : who.name || plain(who.principal));
+export const nameOfWho = (who) =>
+  who.kind === "everyone" ? "Everyone" : (who.name || plain(who.principal)) + (who.guest ? " (guest)" : "");
 
 /**
  * entries splits what was typed or pasted. A comma may be part of a name, so it divides only addresses.

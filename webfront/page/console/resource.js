@@ -53,7 +53,9 @@ export function whoLink(who) {
   if (page && who.exists && may("user.read")) {
     return link(nameOfWho(who), [page, who.principal.replace(/^\w+:/u, "")]);
   }
-  return who.kind === "user" && who.exists ? person(who.principal, who.name) : el("bdi", {}, nameOfWho(who));
+  return who.kind === "user" && who.exists
+    ? person(who.principal, who.guest ? nameOfWho(who) : who.name)
+    : el("bdi", {}, nameOfWho(who));
 }
 
 /**

@@ -76,6 +76,10 @@ export const categories = resource(
       file_upload: { label: "Files", help: "People can share files." },
       invitations: { help: "New members of a room are invited to it." },
       direct_conversations: { help: "The people whom it allows can write to each other without a room." },
+      guests: {
+        label: "For guests",
+        help: "People of other organisations can be invited to its rooms, which are secret.",
+      },
       corrections: { help: "Authors can edit and delete their messages for 24 hours.", more: true },
       retention_days: { label: "Erase after this many days", help: "0: messages are kept for ever.", more: true },
       keep_at_least_days: { ...minimumRetention, more: true },
@@ -228,6 +232,7 @@ export const rooms = resource(
       disabled: { help: "Nobody can enter. The messages are kept.", more: true },
     },
     labels: {
+      for_guests: "In a category for guests",
       room: "URI",
       sip: "SIP address",
       category_id: null,

@@ -2,9 +2,9 @@
 
 import { el } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
-import { inviteDialog } from "../client/people/invitedialog.js";
 import { allowed } from "./described.js";
 import { factorsOfUser } from "./factors.js";
+import { guestBanner, invite, inviteAgain, mayInviteGuests, withGuestRequests } from "./invite.js";
 import { reload } from "./links.js";
 import { action, badge, banner, card, facts, later, link, plain, secret, table, when } from "./parts.js";
 import { change } from "./preview.js";
@@ -31,7 +31,7 @@ function state(u) {
     return badge("Mail is refused", "bad");
   }
   if (u.may_chat) {
-    return u.guest_until ? badge("Guest", "warn") : badge("Can chat", "good");
+    return badge("Can chat", "good");
   }
   return badge(
     u.disabled_in_directory
@@ -41,6 +41,12 @@ function state(u) {
         : "Disabled",
     "bad",
   );
+}
+
+/** @param {any} u @returns the state, and for a guest the end of the access */
+function marks(u) {
+  const end = u.may_chat && u.guest_until && el("small", {}, "until ", when(u.guest_until));
+  return el("span", { class: "marks" }, state(u), u.guest_until && badge("Guest", "warn"), end);
 }
 
 /** @param {any} u */
@@ -55,15 +61,6 @@ async function passwordLink(u) {
   );
   await secret("Link to set the password", "Link", made.link, hint);
   reload();
-}
-
-/** @param {string} [text] the list at the start */
-function invite(text) {
-  const post = (/** @type {object} */ body, /** @type {boolean} */ preview) =>
-    send("POST", "/invitations", body, { what_if: preview });
-  const how =
-    "One person a line, or a list from Outlook or a spreadsheet. Without a mail server, you get links to pass on.";
-  inviteDialog({ how, text, peek: (list) => post({ list }, true), post }).addEventListener("close", () => reload());
 }
 
 /** @param {any} u */
@@ -289,7 +286,7 @@ async function rights(u, signal) {
       "div",
       { class: "choices" },
       allowed("POST", "/policies/grant") && action("Change the policy", () => grant(u)),
-      may("admin.change") && action("Change the roles", () => editRoles(u.user, has)),
+      may("admin.change") && !u.guest_until && action("Change the roles", () => editRoles(u.user, has)),
     ),
   );
 }
@@ -315,20 +312,23 @@ const names = {
   name: { label: "Name in the unit", more: true },
 };
 
-export const users = resource(
+const accounts = resource(
   { path: "users", title: "Users", right: "user.read", section: "People", icon: "user" },
   {
     route: "/users/{user}",
     noun: "user",
     hint: "The people who can sign in.",
     lists: true,
-    listActions: () => [may("user.change") && action("Invite people", () => invite())],
+    listActions: () => [
+      may("user.change") && action("Invite people", () => invite()),
+      mayInviteGuests() && action("Invite a guest", () => invite("", {})),
+    ],
     id: (u) => plain(u.user),
     name: nameOf,
     columns: [
       { title: "Address", cell: (u) => plain(u.user) },
       { title: "Groups", cell: (u) => whoList(u.member_of) },
-      { title: "State", cell: state },
+      { title: "State", cell: marks },
     ],
     filters: {
       filter: { label: "Find", help: "", placeholder: "Name or address" },
@@ -343,6 +343,7 @@ export const users = resource(
         ],
       },
       member_of: { label: "In the group", help: "", suggest: "groups" },
+      guests: { label: "Only guests", help: "" },
     },
     fresh: {
       user: {
@@ -357,6 +358,7 @@ export const users = resource(
         more: true,
       },
       address: null,
+      guest_until: null,
     },
     defaults: { enable_persistent_chat: true },
     fields: {
@@ -364,6 +366,7 @@ export const users = resource(
       address: { help: "A new address keeps their rooms and messages, and signs them out.", more: true },
       user: null,
       password: null,
+      guest_until: null,
     },
     values: (u) => ({ address: plain(u.user), bot: u.bot_account === true }),
     warning: (changed) =>
@@ -382,10 +385,12 @@ export const users = resource(
       second_factors: null,
       mail_refused: null,
       invitation_queued: null,
+      guest_until: null,
     },
     readonly: (u) => !mayChange(u),
     summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
     notices: (u) => [
+      u.guest_until && guestBanner(u),
       u.groups_waiting &&
         banner(
           "warn",
@@ -405,7 +410,7 @@ export const users = resource(
         banner(
           "warn",
           `${nameOf(u)} has no password yet.`,
-          action("Invite", () => invite(plain(u.user))),
+          action("Invite", () => inviteAgain(u)),
           action("Make a link to set it", () => passwordLink(u)),
         ),
     ],
@@ -415,7 +420,7 @@ export const users = resource(
       password(u),
       factorsOfUser(u),
       card("Rights", later(rights(u, signal))),
-      memberships(u),
+      !u.guest_until && memberships(u),
       why({ user: u.user }),
       erasureCard(u.user),
     ],
@@ -423,3 +428,5 @@ export const users = resource(
       "The account goes for good, with its sign-ins, roles and memberships. What they wrote stays. To keep the account, disable it instead.",
   },
 );
+
+export const users = withGuestRequests(accounts);

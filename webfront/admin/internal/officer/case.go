@@ -305,7 +305,8 @@ func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 		err = export.listInHold()
 	}
 	if err == nil {
-		err = s.Add(adminapi.FeedFile{Ended: true, Later: lacks.Later, Newer: lacks.Newer, Unshown: lacks.Unshown, Vouched: lacks.Vouched})
+		err = s.Add(adminapi.FeedFile{Ended: true, Later: lacks.Later, Newer: lacks.Newer, Unshown: lacks.Unshown,
+			Vouched: lacks.Vouched, LacksGuestList: lacks.GuestList})
 	}
 	return s.End(err)
 }

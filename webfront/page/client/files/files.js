@@ -1,5 +1,6 @@
 // Files that were shared: in their message, and all of a room as a tab of the panel.
 
+import { markedName } from "../people/partners.js";
 import { ask } from "../server/api.js";
 import { bytes } from "./attachments.js";
 import { button, el, fill, renew } from "../base/dom.js";
@@ -166,7 +167,7 @@ class RoomFiles {
       el(
         "a",
         { href: `#${this.room}/${m.id}`, title: say("Link to this message") },
-        el("bdi", {}, m.by.name),
+        el("bdi", {}, markedName(m.by)),
         ", ",
         day.format(new Date(m.at)),
       );

@@ -7,7 +7,7 @@ import { pickEmoji } from "../writing/emoji.js";
 import { fingerprint, hitView, whyGone } from "../search/hits.js";
 import { icon } from "../base/icons.js";
 import { empty, iconButton, initials } from "../base/parts.js";
-import { accountBadge } from "../people/partners.js";
+import { accountBadge, markedName } from "../people/partners.js";
 import { countReaction, markQuickReactions, quickReactions } from "./quickreactions.js";
 import { askUntilAnswered } from "../server/retry.js";
 import { excerpt } from "../markup/spans.js";
@@ -232,7 +232,7 @@ function showReactions(view, m, { room, related }, on) {
     if (!old.delete(emoji)) {
       row.insertBefore(el("li", {}, chip), row.querySelector(".add"));
     }
-    const some = people.slice(0, named).map((p) => p.name);
+    const some = people.slice(0, named).map(markedName);
     chip.title = names.format(count > some.length ? [...some, say("others: {0}", count - some.length)] : some);
     chip.ariaPressed = String(mine.includes(emoji));
     fill(chip, emoji, " ", el("span", {}, count.toLocaleString(locales)));

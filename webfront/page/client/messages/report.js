@@ -1,5 +1,6 @@
 // Reporting a message to the compliance officers.
 
+import { markedName } from "../people/partners.js";
 import { choices, form } from "../account/account.js";
 import { ask } from "../server/api.js";
 import { button, el } from "../base/dom.js";
@@ -42,7 +43,7 @@ function askForReport(m, room) {
     el(
       "blockquote",
       { class: "reported" },
-      el("strong", {}, el("bdi", {}, m.by.name)),
+      el("strong", {}, el("bdi", {}, markedName(m.by))),
       el("p", { class: "cut" }, el("bdi", {}, firstWords(m))),
     ),
     reason.view,

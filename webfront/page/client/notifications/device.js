@@ -6,7 +6,8 @@ import { say } from "../languages/words.js";
 /** @typedef {{room: string, message: number, thread?: number}} Place */
 
 const script = () =>
-  "/worker.js?" + new URLSearchParams({ text: say("New message"), out: say("You have been signed out.") });
+  "/worker.js?" +
+  new URLSearchParams({ text: say("New message"), out: say("You have been signed out."), guest: say("Guest") });
 
 // The page's policy lets only this rule name the worker.
 const rule = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("worker", { createScriptURL: script });

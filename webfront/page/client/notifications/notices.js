@@ -1,6 +1,7 @@
 // Notifications. The server says which messages the user wants to be told of; each browser is turned on by itself. A notification follows
 // the changes of its message, and goes when that is read, on whatever device.
 
+import { markedName } from "../people/partners.js";
 import { ask, fetchRoom, roomPath } from "../server/api.js";
 import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
@@ -117,7 +118,7 @@ export class Notices {
       /** @type {Message | undefined} */
       const m = heard ?? (await ask("GET", `${roomPath(room)}/posts?ids=${message}`).catch(() => null))?.messages[0];
       const text = m && [m.title, excerpt(m), ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
-      const body = by.name + ": " + (text || say("New message"));
+      const body = markedName(by) + ": " + (text || say("New message"));
       if (!this.signal.aborted && !m?.withdrawn) {
         const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
         const place = { room, message: m?.replaces ?? m?.id ?? message, ...(m?.in_thread && { thread: m.thread }) };

@@ -50,9 +50,9 @@ async function show(data) {
   const m = read?.messages[0];
   const text =
     m && [m.title, m.text, ...(m.files ?? []).map((/** @type {{name: string}} */ f) => f.name)].join(" ").trim();
-  const body = text
-    ? m.by.name + ": " + [...text].slice(0, 300).join("")
-    : new URLSearchParams(location.search).get("text");
+  const words = new URLSearchParams(location.search);
+  const mark = m?.by.guest ? ` (${words.get("guest") ?? "Guest"})` : "";
+  const body = text ? m.by.name + mark + ": " + [...text].slice(0, 300).join("") : words.get("text");
   const place = { ...data, ...(m?.in_thread && { thread: m.thread }) };
   const title = about?.room.name ?? location.hostname;
   return replace(title, { body: body ?? "", tag, data: place, renotify: true });

@@ -1,6 +1,7 @@
 // "Invite people". The admin API reads the list and invites, so its rules for roles and second factors apply.
 
 import { ask, Refusal } from "../server/api.js";
+import { findGuestRooms } from "./guestfields.js";
 import { inviteDialog } from "./invitedialog.js";
 import { say } from "../languages/words.js";
 
@@ -10,6 +11,9 @@ const patience = 30 * 60_000; // for the mails of a long list
 
 /** @param {object} body @param {boolean} preview @returns {Promise<Invitations>} */
 const post = (body, preview) => ask("POST", `/invitations?what_if=${preview}`, body, { prefix: "/api/v1", patience });
+
+/** @param {string} path @param {Record<string, string>} query */
+const get = (path, query) => ask("GET", `${path}?${new URLSearchParams(query)}`, undefined, { prefix: "/api/v1" });
 
 /** @param {unknown} e */
 const needsSignIn = (e) => e instanceof Refusal && ["I7", "I8"].includes(e.rule);
@@ -32,13 +36,16 @@ async function postSignedIn(chat, body, preview) {
 }
 
 /** @param {Chat} chat @param {boolean} byMail the pool sends the links; otherwise the administrator hands them on */
-export function invitePeople(chat, byMail) {
+export async function invitePeople(chat, byMail) {
   const how = byMail
     ? say("One person a line, or a list from Outlook or a spreadsheet. Each gets an invitation by mail.")
     : say("One person a line. This server sends no mail, so you get a link for each to pass on.");
+  // Whoever may not read the rooms cannot invite guests.
+  const guestRooms = await findGuestRooms(get).catch(() => []);
   inviteDialog({
     how,
-    peek: (list) => post({ list, no_mail: !byMail }, true),
+    guestRooms,
+    peek: (body) => post({ ...body, no_mail: !byMail }, true),
     post: (body, preview) => postSignedIn(chat, { ...body, no_mail: !byMail }, preview),
   });
 }

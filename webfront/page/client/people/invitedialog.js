@@ -2,6 +2,7 @@
 
 import { button, el, fill } from "../base/dom.js";
 import { describeOutside, inviteeRows, isInvited, needsAttention, warningRows } from "./invitees.js";
+import { guestFields } from "./guestfields.js";
 import { dialog, sure } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
@@ -11,7 +12,10 @@ const previewAfter = 400; // milliseconds without typing
 
 /** @param {import("./invitees.js").OutsideDomain[]} outside */
 function confirmOutside(outside) {
-  const detail = outside.map(describeOutside).join(" ");
+  const detail = describeOutside(outside);
+  if (outside.some((domain) => domain.guests)) {
+    return sure(say("Add guests to this room?"), say("Add guests"), { detail, danger: true });
+  }
   return sure(say("Invite people of another domain?"), say("Invite them"), { detail, danger: true });
 }
 
@@ -30,11 +34,13 @@ function remainderOf(result) {
  * @param {object} options
  * @param {string} options.how what to enter, and what follows
  * @param {string} [options.text] the list at the start
- * @param {(list: string) => Promise<Invitations>} options.peek gets a preview while the user types
+ * @param {import("./guestfields.js").GuestRoom[]} options.guestRooms
+ * @param {import("./guestfields.js").Terms} [options.guestTerms] at the start; undefined: the people are colleagues
+ * @param {(body: {list: string}) => Promise<Invitations>} options.peek gets a preview while the user types
  * @param {(body: {list: string, domains?: string[]}, preview: boolean) => Promise<Invitations>} options.post may ask
  *   the user to sign in again
  */
-export function inviteDialog({ how, text = "", peek, post }) {
+export function inviteDialog({ how, text = "", guestRooms, guestTerms, peek, post }) {
   const example = "Ann Lee <ann@example.com>";
   const list = el("textarea", { id: "invitees", rows: 5, dir: "ltr", placeholder: example, "aria-describedby": "how" });
   const label = el("label", { for: "invitees" }, say("Mail addresses"));
@@ -42,24 +48,29 @@ export function inviteDialog({ how, text = "", peek, post }) {
   const said = el("p", { role: "alert", class: "said" });
   const pending = el("ul", { class: "rows invitations", "aria-live": "polite" });
   const invited = el("ul", { class: "rows invitations", "aria-live": "polite" }); // its links cannot be shown again
-  const body = () => ({ list: list.value });
+  const guests = guestFields(guestRooms, guestTerms);
+  const body = () => ({ list: list.value, ...guests.read() });
   let turn = 0; // a preview is dropped if anything has happened since
 
   const showPreview = (/** @type {Invitations | null} */ foreseen) => {
-    fill(said, foreseen?.outside.map(describeOutside).join(" ") ?? "");
+    fill(said, describeOutside(foreseen?.outside ?? []));
     fill(pending, ...warningRows(foreseen), ...inviteeRows(foreseen?.people ?? [], true));
   };
   const preview = async (/** @type {number} */ mine) => {
     // Pressing Invite shows a refusal, and asks for the sign-in that it may need.
-    const foreseen = mine === turn && list.value.trim() ? await peek(list.value).catch(() => null) : null;
+    const isReady = mine === turn && list.value.trim() && guests.isComplete();
+    const foreseen = isReady ? await peek(body()).catch(() => null) : null;
     if (mine === turn) {
       showPreview(foreseen);
     }
   };
-  list.addEventListener("input", () => setTimeout(preview, previewAfter, ++turn));
+  for (const part of [list, ...guests.parts]) {
+    part.addEventListener("input", () => setTimeout(preview, previewAfter, ++turn));
+  }
 
   const invite = async () => {
-    const foreseen = await post(body(), true);
+    const asked = body(); // what is confirmed is what is sent
+    const foreseen = await post(asked, true);
     showPreview(foreseen);
     if (
       !foreseen.people.some(isInvited) ||
@@ -67,7 +78,7 @@ export function inviteDialog({ how, text = "", peek, post }) {
     ) {
       return;
     }
-    const result = await post({ ...body(), domains: foreseen.outside.map((o) => o.domain) }, false);
+    const result = await post({ ...asked, domains: foreseen.outside.map((o) => o.domain) }, false);
     const skipped = result.people.filter((person) => !isInvited(person));
     fill(said, "");
     fill(pending, ...warningRows(result), ...inviteeRows(skipped, false));
@@ -86,7 +97,8 @@ export function inviteDialog({ how, text = "", peek, post }) {
   list.required = true;
   const send = el("button", { type: "submit", class: "main" }, say("Invite"));
   const buttons = [button(say("Close"), () => view.close()), send];
-  const view = dialog(say("Invite people"), [field, said, pending, invited], buttons, { onsubmit, class: "lasting" });
+  const parts = [field, ...guests.parts, said, pending, invited];
+  const view = dialog(say("Invite people"), parts, buttons, { onsubmit, class: "lasting" });
   list.value = text;
   preview(turn);
   return view;

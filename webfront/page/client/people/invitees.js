@@ -8,7 +8,7 @@ import { withoutRules } from "../server/reasons.js";
  * Objects of internal/admin/adminapi/invitations.go.
  * @typedef {{line: number, status: string, text?: string, address?: string, name?: string, detail?: string,
  *   mail_to?: string, link?: string, user?: string}} Invitee
- * @typedef {{domain: string, rooms: number, examples: string[]}} OutsideDomain
+ * @typedef {{domain: string, rooms: number, examples: string[], guests?: boolean}} OutsideDomain
  * @typedef {{what_if: boolean, provider?: string, people: Invitee[], outside: OutsideDomain[],
  *   warnings?: string[], bad_lines?: string}} Invitations
  */
@@ -80,8 +80,14 @@ export function warningRows(result) {
   return (result?.warnings ?? []).map((text) => el("li", { class: "said", lang: "en", dir: "ltr" }, text));
 }
 
+/** @param {OutsideDomain[]} outside @returns {string} */
+export const describeOutside = (outside) => [...new Set(outside.map(describeDomain))].join(" ");
+
 /** @param {OutsideDomain} outside @returns {string} */
-export function describeOutside({ domain, rooms, examples }) {
+function describeDomain({ domain, rooms, examples, guests }) {
+  if (guests) {
+    return say("Guests can read all earlier messages and files of this room.");
+  }
   const warning = say("{0} is another domain. Its invited people can see the directory of users.", domain);
   if (rooms === 0) {
     return warning;

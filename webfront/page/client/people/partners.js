@@ -39,6 +39,9 @@ export const accountKind = (person) => (person.guest ? say("Guest") : person.bot
 export const accountBadge = (person) =>
   accountKind(person) ? el("span", { class: person.guest ? "badge warn" : "badge" }, accountKind(person)) : null;
 
+/** @param {Person} person @returns the name for places that have no room for a badge */
+export const markedName = (person) => (person.guest ? `${person.name} (${say("Guest")})` : person.name);
+
 export const leftBadge = () => el("span", { class: "badge left" }, say("Has left"));
 
 /**

@@ -1,5 +1,6 @@
 // A field for a list of people and groups, which suggests them by name or address.
 
+import { markedName } from "./partners.js";
 import { ask } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
@@ -104,8 +105,7 @@ export class People {
         "li",
         attributes,
         sign,
-        el("bdi", { class: "cut" }, p.name),
-        p.guest && el("span", { class: "badge warn" }, say("Guest")),
+        el("bdi", { class: "cut" }, markedName(p)),
         el("small", { class: "cut dim" }, group ? say("Group") : p.address),
       );
     });
@@ -176,7 +176,7 @@ export class People {
         this.box.focus();
       };
       const remove = el("button", { type: "button", "aria-label": say("Remove {0}", p.name), onclick }, icon("close"));
-      return el("li", { title: p.address }, el("bdi", { class: "cut" }, p.name), remove);
+      return el("li", { title: p.address }, el("bdi", { class: "cut" }, markedName(p)), remove);
     };
     fill(this.chips, ...this.list.map(chip));
   }

@@ -75,7 +75,9 @@ function open(state, room, setUp, counts) {
   const draw = () => {
     const spans = (/** @type {"topic" | "description"} */ of) =>
       about && about.room[of] === room[of] ? about[of] : undefined;
-    const kind = room.direct ? say("Only these people take part.") : roomKind(room) + " · " + room.category;
+    const kind = room.direct
+      ? say("Only these people take part.")
+      : [roomKind(room), room.category].filter(Boolean).join(" · ");
     const said = [
       ...passage(say("Topic"), room.topic, spans("topic")),
       ...passage(say("Description"), room.description, spans("description")),

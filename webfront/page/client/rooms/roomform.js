@@ -34,7 +34,7 @@ async function showRoomForm(chat, id, field) {
   try {
     const unreachable = () => Promise.reject(new Error(say("The server cannot be reached.")));
     const { editRoom } = await import("./settings.js").catch(unreachable);
-    const room = await editRoom(chat.state.me, id, field);
+    const room = await editRoom(chat, id, field);
     if (room) {
       chat.took(room, true);
     }

@@ -452,7 +452,8 @@ function updateLink(shown, fresh) {
  */
 function link(r, { current, unread: n, mentions, failed, draft, invited, personal, left }) {
   const partner = onlyPartner(r);
-  const badge = r.disabled ? say("Disabled") : (left && say("Has left")) || (invited && personal && say("Invited"));
+  const state = r.disabled ? say("Disabled") : (left && say("Has left")) || (invited && personal && say("Invited"));
+  const badge = state || (r.with?.some((p) => p.guest) && say("Guest"));
   const words = [
     badge || (invited && say("Invited")),
     muted(r) && say("muted"),

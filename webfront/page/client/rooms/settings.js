@@ -4,21 +4,20 @@ import { ask, Refusal, roomPath } from "../server/api.js";
 import { sendForm } from "../server/contentpolicy.js";
 import { button, el, fill } from "../base/dom.js";
 import { dialog, sure } from "../base/parts.js";
+import { askForGuest } from "../people/guestrequest.js";
+import { labelled as label } from "../people/guestfields.js";
 import { People } from "../people/people.js";
 import { compare, say } from "../languages/words.js";
 import { confirmDiscard } from "../base/confirmdiscard.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
- * @typedef {{principal: string, kind: string, name: string}} Who
+ * @typedef {{principal: string, kind: string, name: string, guest?: boolean}} Who
  * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
  *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number,
  *   group_mentions: boolean, add_in: string, for_guests?: boolean}} Details
  * @typedef {{id: string, name: string, guests?: boolean}} Choice a category or an add-in
  */
-
-/** @param {string} text @param {HTMLElement} field */
-const label = (text, field) => el("div", { class: "field" }, el("label", { for: field.id }, text), field);
 
 /** @param {HTMLElement} box @param {string} text @param {string} [hint] */
 const check = (box, text, hint) =>
@@ -41,9 +40,9 @@ function privacies(chosen) {
 }
 
 /** @param {Who} who */
-function person({ principal, name }) {
+function person({ principal, name, guest }) {
   const address = principal.replace(/^sip:/u, "");
-  return { address, name: name || (address === "*" ? say("Everybody") : address) };
+  return { address, name: name || (address === "*" ? say("Everybody") : address), guest };
 }
 
 /** @param {Choice[]} addIns @param {string} [chosen] the name of the room's add-in */
@@ -61,8 +60,9 @@ function addInField(addIns, chosen) {
 /**
  * fields returns the body of the form, and a function that reads it. That returns null if a field has said what is missing.
  * @param {Me} me @param {Choice[]} places @param {Choice[]} addIns @param {Details | null} old
+ * @param {string} [consolePath]
  */
-function fields(me, places, addIns, old) {
+function fields(me, places, addIns, old, consolePath) {
   const name = el("input", {
     id: "room-name",
     required: true,
@@ -79,13 +79,7 @@ function fields(me, places, addIns, old) {
     ...places.map((p) => el("option", { value: p.id, selected: p.id === old?.category_id }, p.name)),
   );
   const privacy = privacies(old?.privacy ?? "closed");
-  const forGuests = el(
-    "p",
-    { class: "dim" },
-    say("This category is for rooms with guests, which are always secret."),
-    " ",
-    say("For a new guest, give an administrator the guest's mail address, this room and an end date."),
-  );
+  const forGuests = el("p", { class: "dim" }, say("This category is for rooms with guests, which are always secret."));
   const showPrivacy = () => {
     privacy.hidden = places.some((p) => p.id === place.value && p.guests);
     forGuests.hidden = !privacy.hidden;
@@ -141,18 +135,26 @@ function fields(me, places, addIns, old) {
           ...(old && { disabled: disabled.checked, revision: old.revision }),
         }
       : null;
-  const body = [label(say("Name"), name), places.length > 1 && category, privacy, forGuests, members.view, rest];
+  const newGuest =
+    old?.for_guests &&
+    el(
+      "div",
+      {},
+      button(say("Ask for a guest"), () => askForGuest(old, consolePath)),
+    );
+  const people = [privacy, forGuests, members.view, newGuest];
+  const body = [label(say("Name"), name), places.length > 1 && category, ...people, rest];
   return { body, read };
 }
 
 /**
  * editRoom shows the form in a dialog. It returns the room, or null if the user has cancelled or can no longer see it.
- * @param {Me} me
+ * @param {import("../shell/chat.js").Chat} chat
  * @param {string | null} id null: a new room
  * @param {import("../messages/dividers.js").Field} [field] gets the focus
  * @returns {Promise<import("../server/api.js").Room | null>}
  */
-export async function editRoom(me, id, field) {
+export async function editRoom({ state: { me }, offer }, id, field) {
   /** @type {[Choice[], Choice[], Details | null]} */
   const [places, addIns, old] = await Promise.all([
     ask("GET", "/categories"),
@@ -166,7 +168,7 @@ export async function editRoom(me, id, field) {
     throw new Error(say("You may not create rooms in any category. Ask an administrator."));
   }
   return new Promise((done) => {
-    const { body, read } = fields(me, places, addIns, old);
+    const { body, read } = fields(me, places, addIns, old, offer.console);
     const said = el("p", { role: "alert", class: "said" });
     const onsubmit = async () => {
       try {

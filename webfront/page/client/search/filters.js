@@ -1,5 +1,6 @@
 // The filters of a search. They are operators in its text, so that what is clicked and what is typed mean the same.
 
+import { markedName } from "../people/partners.js";
 import { ask } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
 import { roomIcon } from "../rooms/header.js";
@@ -166,7 +167,7 @@ async function people(state, text) {
   const found = text
     ? await ask("GET", "/people?find=" + encodeURIComponent(text)).catch(() => [])
     : [...known.values()];
-  return found.slice(0, offered).map((p) => ({ value: p.address, name: p.name, sign: initials(p, "small") }));
+  return found.slice(0, offered).map((p) => ({ value: p.address, name: markedName(p), sign: initials(p, "small") }));
 }
 
 /** @param {import("../shell/state.js").State} state @param {string} text @returns {Choice[]} */

@@ -1,6 +1,7 @@
 // The search box above the rooms. What is typed there finds rooms and people by name, and Enter takes the line that is chosen.
 // Before anything is typed, it offers the rooms that the user has opened last.
 
+import { markedName } from "../people/partners.js";
 import { personMatcher } from "../people/person.js";
 import { ask } from "../server/api.js";
 import { isInputMethodKey } from "../base/keyboard.js";
@@ -149,7 +150,7 @@ export class Switcher {
       title: p.address,
       onclick: () => this.chat.writeTo(p),
     };
-    return el("li", {}, el("button", attributes, avatar(p, "small"), el("bdi", { class: "name cut" }, p.name)));
+    return el("li", {}, el("button", attributes, avatar(p, "small"), el("bdi", { class: "name cut" }, markedName(p))));
   }
 
   #typed() {

@@ -17,6 +17,7 @@ const known = () => {
   const places = say("You may not create rooms in this category.");
   const change = say("Your password has expired. Change it on your computer first.");
   return {
+    G4: say("Guests can talk only to people who share a room with them."),
     I4: say("This code or passkey answer was used before. Each works once."),
     I6: say("Your organisation requires a second factor."),
     I8: say("Sign in again to change your second factors."),
@@ -31,7 +32,6 @@ const known = () => {
     R12: say("This name is taken. Choose another one."),
     R15: say("You may not use this chat. Ask an administrator."),
     R16: say("This message can no longer be edited or deleted."),
-    G4: say("Guests can talk only to people who share a room with them."),
     R20: say("Your organisation does not allow this direct conversation."),
     R18: say("You cannot react to this message. It is gone, or has too many reactions."),
     R19: say("The pin cannot be changed. The message is gone, or the room has too many pins."),

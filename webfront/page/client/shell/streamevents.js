@@ -1,5 +1,6 @@
 // What the events of the server's stream change in the chat page.
 
+import { markedName } from "../people/partners.js";
 import { wear } from "../account/account.js";
 import { fill } from "../base/dom.js";
 import { enterRoom, notePresent } from "./entering.js";
@@ -269,7 +270,7 @@ function applyMessage(chat, t) {
     const change = withdrawn
       ? say("{0} deleted a message.", by.name)
       : say("{0} edited a message:", by.name) + " " + text;
-    fill(chat.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
+    fill(chat.spoken, replaces ? change : [markedName(by) + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
   }
 }
 

@@ -198,7 +198,10 @@ export class Composer {
     const archived = room.read_only && say("This room is archived");
     this.box.placeholder = may ? invitation : frozen || archived || whyNot;
     const domains = this.state.me.guest ? "" : (room.guests ?? []).join(", ");
-    const readers = domains && say("Guests of {0} read this room", domains);
+    const sentence = room.direct
+      ? say("Guests of {0} read this conversation", domains)
+      : say("Guests of {0} read this room", domains);
+    const readers = domains && sentence;
     this.guestBar.hidden = !readers;
     if (this.guestBar.textContent !== readers) {
       this.guestBar.textContent = readers; // only a change is announced

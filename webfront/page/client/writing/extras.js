@@ -1,6 +1,7 @@
 // What a new message has beside its text and files: the message that it answers, high importance, and the title of a story. The drafts
 // keep them.
 
+import { markedName } from "../people/partners.js";
 import { el, renew } from "../base/dom.js";
 import { emojiNames } from "./emoji.js";
 import { icon } from "../base/icons.js";
@@ -115,7 +116,7 @@ export class Extras {
     const m = reply_to ? this.state.line?.related.message(reply_to) : null;
     const words = m && (m.title || excerpt(m) || m.files?.[0]?.name);
     this.replyBar.hidden = off || !reply_to;
-    const whom = el("strong", {}, m ? say("Reply to {0}", m.by.name) : say("Reply to an earlier message"));
+    const whom = el("strong", {}, m ? say("Reply to {0}", markedName(m.by)) : say("Reply to an earlier message"));
     renew(this.quoted, ...(this.replyBar.hidden ? [] : [whom, el("bdi", {}, " ", words)]));
     this.alsoInRoom.checked = Boolean(this.value.also_in_room);
     this.title.hidden = !story;

@@ -1,0 +1,52 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"time"
+
+	"parley/app/internal/apiclient"
+	"parley/internal/admin/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Guest is what the checks need of a guest's account.
+type Guest struct {
+	User        event.Principal `json:"user"`
+	Until       time.Time       `json:"guest_until"`
+	PasswordSet bool            `json:"password_set"`
+	MailRefused string          `json:"mail_refused"`
+}
+
+// askGuests returns the guests who may chat. Nodes before release 0.7 refuse the query, and have none.
+func askGuests(ctx context.Context, c *apiclient.Client) (all []Guest, err error) {
+	err = c.Do(ctx, apiclient.Get(url.Values{"guests": {"true"}, "enabled": {"true"}}, "users"), &all)
+	if errors.Is(err, chat.ErrInvalid) {
+		return nil, nil
+	}
+	return all, err
+}
+
+// guests names the guests who will soon lose their access, and those who never got their invitation.
+func guests(f Facts, out *findings) {
+	const names, warningDays = 10, 7
+	var ending, unreached []event.Principal
+	for _, guest := range f.SignIn.Guests {
+		switch {
+		case !guest.PasswordSet && guest.MailRefused != "":
+			unreached = append(unreached, guest.User)
+		case guest.Until.Before(f.Now.AddDate(0, 0, warningDays)):
+			ending = append(ending, guest.User)
+		}
+	}
+	if len(unreached) > 0 {
+		out.hint("guests", "the mail server has refused the invitations of these guests: %s. Check the addresses, "+
+			"and run `parley user invite --guest` again", adminapi.FirstNames(unreached, names, len(unreached)))
+	}
+	if len(ending) > 0 {
+		out.hint("guests", "the access of these guests ends within %d days: %s. To extend it, run "+
+			"`parley user set ADDRESS --guest-until DATE`", warningDays, adminapi.FirstNames(ending, names, len(ending)))
+	}
+}

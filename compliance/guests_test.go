@@ -1,0 +1,167 @@
+package compliance_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	"parley/compliance/csv"
+	"parley/compliance/proof"
+	"parley/internal/export/guestlist"
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+const (
+	writingGuest = event.Principal("sip:gina@client.test")
+	readingGuest = event.Principal("sip:rita@client.test")
+)
+
+// newOfficeWithGuests has the room Deal, in which one guest writes and another only reads.
+func newOfficeWithGuests(t *testing.T) *office {
+	const clients = "00000000-0000-4000-8000-0000000000c1"
+	o := newOffice(t)
+	o.admin(&chat.CreateCategory{ID: clients, Info: event.CategoryInfo{Name: "Clients", Guests: true,
+		Allowed: []event.Principal{chat.Everyone}, ChatHistory: true}})
+	info := o.lobby
+	info.Name, info.Category, info.Privacy = "Deal", clients, event.PrivacySecret
+	deal := o.admin(&chat.CreateRoom{Info: info,
+		Access: []event.Access{{Principal: adaptertest.Alice, Role: event.RoleMember}}}).Room
+	for _, guest := range []event.Principal{writingGuest, readingGuest} {
+		o.admin(&chatcmd.AdmitGuest{User: guest, Name: "=1+1", Until: 4e18, Rooms: []event.RoomID{deal}})
+	}
+	o.say(adaptertest.Bob, adaptertest.Lobby, "among staff")
+	o.say(adaptertest.Alice, deal, "an offer")
+	o.say(writingGuest, deal, "an answer")
+	return o
+}
+
+func (o *office) caseWithGuestList(q compliance.Asked) (fstest.MapFS, note.Verifier) {
+	l := saltedLedger(o.t, o.World, 0, 1)
+	l.custodians, l.knows05, l.knows07 = true, true, true
+	q.First = 1
+	return l.exportAs(o.t, &csv.Kind, nil, q, o.Head())
+}
+
+// findingsOf returns the findings of the verifier as one text.
+func findingsOf(t *testing.T, dir fstest.MapFS, key note.Verifier) string {
+	t.Helper()
+	report, err := proof.Verify(dir, nil, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(report.Findings) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(report.Findings)
+	return string(text)
+}
+
+func TestCaseListsOnlyTheGuestsOfItsMessages(t *testing.T) {
+	o := newOfficeWithGuests(t)
+	both := []string{"gina@client.test '=1+1", "rita@client.test '=1+1"}
+	for name, c := range map[string]struct {
+		asked compliance.Asked
+		want  []string
+	}{
+		"everything":           {compliance.Asked{}, both},
+		"what Alice wrote":     {compliance.Asked{People: []string{"alice"}}, both},
+		"a room of staff":      {compliance.Asked{Rooms: []string{"Lobby"}}, nil},
+		"what Bob wrote":       {compliance.Asked{People: []string{"bob"}}, nil},
+		"without guests' room": {compliance.Asked{Withhold: []string{"Deal"}}, nil},
+	} {
+		dir, key := o.caseWithGuestList(c.asked)
+		var got []string
+		if dir[guestlist.File] != nil {
+			for _, row := range rowsOf(t, dir, guestlist.File) {
+				got = append(got, row[0]+" "+row[1])
+			}
+		}
+		isInProof := bytes.Contains(dir[proof.FileProof].Data, []byte(`"guests"`))
+		if findings := findingsOf(t, dir, key); findings != "" || !slices.Equal(got, c.want) || isInProof != (got != nil) {
+			t.Errorf("%s: guests %q, in proof.json: %t, findings %s", name, got, isInProof, findings)
+		}
+	}
+}
+
+func TestCaseOfAPoolWithoutGuestsHasNoList(t *testing.T) {
+	o := newOffice(t)
+	o.say(adaptertest.Bob, adaptertest.Lobby, "among staff")
+	dir, key := o.caseWithGuestList(compliance.Asked{})
+	for name, file := range dir {
+		if strings.Contains(strings.ToLower(name+string(file.Data)), "guest") {
+			t.Errorf("%s speaks of guests", name)
+		}
+	}
+	dir[guestlist.File] = &fstest.MapFile{Data: guestlist.Of(nil).CSV()}
+	if findings := findingsOf(t, dir, key); !strings.Contains(findings, guestlist.File) {
+		t.Errorf("an added list passes: %s", findings)
+	}
+}
+
+func TestFalseListOfGuestsIsFound(t *testing.T) {
+	honest, key := newOfficeWithGuests(t).caseWithGuestList(compliance.Asked{})
+	forge := func(change func([]guestlist.Guest) []guestlist.Guest) (onlyList, withProof fstest.MapFS) {
+		var forged proof.Proof
+		if err := json.Unmarshal(honest[proof.FileProof].Data, &forged); err != nil {
+			t.Fatal(err)
+		}
+		forged.Case.Guests = change(forged.Case.Guests)
+		onlyList = maps.Clone(honest)
+		onlyList[guestlist.File] = &fstest.MapFile{Data: guestlist.Of(forged.Case.Guests).CSV()}
+		withProof = maps.Clone(onlyList)
+		data, err := forged.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		withProof[proof.FileProof] = &fstest.MapFile{Data: data}
+		return onlyList, withProof
+	}
+	for name, c := range map[string]struct {
+		change         func([]guestlist.Guest) []guestlist.Guest
+		contradictsLog bool
+	}{
+		"the author's row dropped": {func(all []guestlist.Guest) []guestlist.Guest { return all[1:] }, true},
+		"the reader's row dropped": {func(all []guestlist.Guest) []guestlist.Guest { return all[:1] }, false},
+		"a colleague added": {func(all []guestlist.Guest) []guestlist.Guest {
+			colleague := all[0]
+			colleague.Person = adaptertest.Alice
+			return append(all, colleague)
+		}, true},
+		"a name altered": {func(all []guestlist.Guest) []guestlist.Guest {
+			all[0].Name = "Somebody"
+			return all
+		}, false},
+		"a range altered": {func(all []guestlist.Guest) []guestlist.Guest {
+			all[0].Last = all[0].First
+			return all
+		}, true},
+	} {
+		onlyList, withProof := forge(c.change)
+		if findings := findingsOf(t, onlyList, key); !strings.Contains(findings, guestlist.File) {
+			t.Errorf("%s in the file: %s", name, findings)
+		}
+		if findingsOf(t, withProof, key) == "" {
+			t.Errorf("%s in the file and in proof.json passes", name)
+		}
+		whole(t, withProof)
+		findings := findingsOf(t, withProof, key)
+		if strings.Contains(findings, "contradicts the audit log") != c.contradictsLog ||
+			(findings != "") != c.contradictsLog {
+			t.Errorf("%s by a pool that lies: %s", name, findings)
+		}
+	}
+	delete(honest, guestlist.File)
+	if findings := findingsOf(t, honest, key); !strings.Contains(findings, guestlist.File) {
+		t.Errorf("a removed list passes: %s", findings)
+	}
+}

@@ -1,0 +1,80 @@
+// Inviting colleagues and guests, and the end of a guest's access.
+
+import { el } from "../client/base/dom.js";
+import { endOfDay, findGuestRooms } from "../client/people/guestfields.js";
+import { inviteDialog } from "../client/people/invitedialog.js";
+import { reload, remember } from "./links.js";
+import { action, banner, inform, plain, when } from "./parts.js";
+import { change } from "./preview.js";
+import { at, get, may, send } from "./request.js";
+import { ask } from "./resource.js";
+
+export const mayInviteGuests = () => may("user.change") && may("room.change");
+
+/**
+ * @param {string} [text] the list at the start
+ * @param {import("../client/people/guestfields.js").Terms} [guestTerms] undefined: the people are colleagues
+ */
+export async function invite(text, guestTerms) {
+  const guestRooms = mayInviteGuests() ? await findGuestRooms(get) : [];
+  if (guestTerms && guestRooms.length === 0) {
+    const why = mayInviteGuests()
+      ? "First create a category with the setting “For guests”, and a room in it."
+      : "Inviting guests needs the rights to change users and rooms.";
+    await inform("No guest can be invited", why);
+    return;
+  }
+  const post = (/** @type {object} */ body, /** @type {boolean} */ preview) =>
+    send("POST", "/invitations", body, { what_if: preview });
+  const how =
+    "One person a line, or a list from Outlook or a spreadsheet. Without a mail server, you get links to pass on.";
+  const view = inviteDialog({ how, text, guestRooms, guestTerms, peek: (body) => post(body, true), post });
+  view.addEventListener("close", () => reload());
+}
+
+/** @param {any} user gets an invitation of the kind that fits the account */
+export const inviteAgain = (user) => invite(plain(user.user), user.guest_until ? {} : undefined);
+
+/**
+ * withGuestRequests makes the page of users open the dialog for the link in a manager's request for a guest.
+ * @template {{show: (view: import("./frame.js").View) => any}} Page
+ * @param {Page} page @returns {Page}
+ */
+export function withGuestRequests(page) {
+  const show = async (/** @type {import("./frame.js").View} */ view) => {
+    const { invite: person, room, until } = Object.fromEntries(view.query);
+    if (!person) {
+      return page.show(view);
+    }
+    remember(["users"]);
+    await page.show({ ...view, query: new URLSearchParams() });
+    return invite(person, { room, until });
+  };
+  return { ...page, show };
+}
+
+/** @param {any} guest */
+function changeEnd(guest) {
+  const title = "Change the end of the access";
+  const run = (/** @type {any} */ { day }) =>
+    change({
+      method: "PATCH",
+      path: at`/users/${guest.user}`,
+      body: { guest_until: endOfDay(day) },
+      title,
+      verb: "Save",
+    });
+  /** @type {import("./fields.js").Field[]} */
+  const fields = [{ name: "day", label: "Last day of access", kind: "date", required: true }];
+  return ask(title, { fields, submit: "Save", run }, "Saved.");
+}
+
+/** @param {any} guest */
+export function guestBanner(guest) {
+  if (!guest.may_chat) {
+    const again = mayInviteGuests() && action("Invite again", () => inviteAgain(guest));
+    return banner("", "This guest's access has ended.", again);
+  }
+  const text = el("span", {}, "A guest, who knows only some rooms. The access ends on ", when(guest.guest_until), ".");
+  return banner("", text, may("user.change") && action("Change the end", () => changeEnd(guest)));
+}

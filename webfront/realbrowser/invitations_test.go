@@ -1,0 +1,52 @@
+package realbrowser
+
+import (
+	"strings"
+	"testing"
+
+	"parley/compliance/adaptertest"
+	"parley/internal/testutil/suite"
+)
+
+func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
+	suite.Long(t)
+	relay := adaptertest.NewMailbox(t)
+	relay.Refuse = func(message string) string {
+		switch {
+		case strings.Contains(message, "gone@example.com"):
+			return "550 5.1.1 no such user"
+		case strings.Contains(message, "later@example.com"):
+			return "451 4.3.0 try again later"
+		}
+		return ""
+	}
+	s := initServer(t)
+	s.serve(t, relay.Addr, "no_tls: true")
+	alice := open(t, s.driver, s.PasswordLink, "en")
+	alice.choosePassword("alice's password")
+	expectRow := func(address, words string) {
+		t.Helper()
+		alice.find(`//dialog//li[contains(., "` + address + `")][contains(., "` + words + `")]`)
+	}
+	alice.click(`//nav//button[.="Invite people"]`)
+	alice.enter(fieldNamed("Mail addresses"), "ann@example.com\ngone@example.com\nlater@example.com")
+	alice.find(`//dialog//label[.="Invite as guests"][@hidden]`)
+	alice.click(`//dialog//button[.="Invite"]`)
+	expectRow("ann@example.com", "The invitation is sent.")
+	expectRow("gone@example.com", "no such user")
+	expectRow("later@example.com", "The invitation waits for the mail server")
+	alice.inspect("invitations")
+	alice.answer("Close")
+
+	s.verb(t, "category", "new", "Clients", "--guests", "--allowed-members", "*")
+	s.verb(t, "room", "new", "Acme", "--category", "Clients", "--members", "alice")
+	alice.click(`//nav//button[.="Invite people"]`)
+	alice.enter(fieldNamed("Mail addresses"), "gina@acme.test\nann@example.com")
+	alice.click(`//dialog//label[.="Invite as guests"]`)
+	alice.click(`//dialog//option[.="Acme"]`)
+	alice.pickDate("2099-06-30")
+	alice.click(`//dialog//button[.="Invite"]`)
+	expectRow("gina@acme.test", "The invitation is sent.")
+	expectRow("ann@example.com", "cannot be invited as a guest")
+	alice.inspect("invitations-of-guests")
+}
