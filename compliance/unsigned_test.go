@@ -18,6 +18,7 @@ import (
 	"parley/compliance/csv"
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
+	"parley/internal/export/guestlist"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -70,7 +71,18 @@ func TestUnsigned(t *testing.T) {
 		compliance.Asked{Withhold: []string{"secret name"}, WithoutMatches: true})
 	culled, culledKey := newFalcon(t).ledger().exportEither(t, &csv.Kind, nil, compliance.Asked{})
 
+	withGuests, guestsKey := newOfficeWithGuests(t).caseWithGuestList(compliance.Asked{})
+
 	type alter func(unsigned)
+	guest := func(change func(*guestlist.Guest)) alter {
+		return func(u unsigned) {
+			change(&u.Case.Guests[0])
+			u.MapFS[guestlist.File] = &fstest.MapFile{Data: guestlist.Of(u.Case.Guests).CSV()}
+		}
+	}
+	vouchesForGuests := func(r *proof.Report) bool {
+		return strings.Contains(fmt.Sprint(r.Verdict().Vouched), "guests")
+	}
 	group := func(g proof.CaseGroup) alter {
 		return func(u unsigned) { u.Case.Groups = []proof.CaseGroup{g} }
 	}
@@ -219,6 +231,16 @@ func TestUnsigned(t *testing.T) {
 		{"case.sealed_purges", "denied", discreet, discreetKey, func(u unsigned) { u.Case.SealedPurges = nil }, nil},
 		{"case.sealed_purges", "after the case", discreet, discreetKey,
 			func(u unsigned) { u.Case.SealedPurges = append(u.Case.SealedPurges, u.Last+1) }, nil},
+		{"case.guests.person", "another", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.Person = eve }), nil},
+		{"case.guests.room", "another", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.Room = adaptertest.Lobby }), nil},
+		{"case.guests.first", "after the guest's message", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.First = g.Last + 1 }), nil},
+		{"case.guests.last", "before the guest's message", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.Last-- }), nil},
+		{"case.guests.name", "another", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.Name = "Eve" }), vouchesForGuests},
 		{"case.mentioned.first", "before the case", discreet, discreetKey,
 			func(u unsigned) { u.Case.Mentioned[0].First = 0 }, nil},
 		{"case.mentioned.last", "after the case", discreet, discreetKey,

@@ -2560,6 +2560,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/ImportedLater'
           description: missing messages of the period, imported after it
+        lacks_guest_list:
+          description: the case has guests; only version 7 lists them
+          type: boolean
         last:
           type: integer
         name:
@@ -6645,6 +6648,9 @@ components:
           type: string
         exists:
           description: 'false: it no longer exists in the directory'
+          type: boolean
+        guest:
+          description: it is a guest's account
           type: boolean
         kind:
           description: user, group, unit, domain or everyone

@@ -33,9 +33,9 @@ func TestGuest(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
 	p.verb(t, "admin", "set", "alice", "--roles-add", "administrator")
-	p.verb(t, "category", "new", "Clients", "--guests", "--allowed-members", "*", "--direct-conversations")
+	p.verb(t, "category", "new", "Clients", "--guests", "--allowed-members-add", "*", "--direct-conversations")
 	for _, room := range []string{"Acme", "Acme legal"} {
-		p.verb(t, "room", "new", room, "--category", "Clients", "--members", "bob", "--managers", "bob")
+		p.verb(t, "room", "new", room, "--category", "Clients", "--members-add", "bob", "--managers-add", "bob")
 	}
 	bob := open(t, p.driver, p.page(1), "en")
 	bob.quiet = true // the browser reports refusals as errors
@@ -64,7 +64,7 @@ func TestGuest(t *testing.T) {
 	bob.inspect("guest-room")
 
 	bob.click(article("Freitag passt") + `//button[.="Gina Lee"]`)
-	bob.click(`//dialog[.` + guestBadge + `]//button[.="Message"]`)
+	bob.click(`//dialog[.` + guestBadge + `]//button[.="Send a message"]`)
 	bob.find(`//p[.="Guests of acme.test read this conversation"]`)
 	bob.enter(box, "Thank you"+enterKey)
 	bob.find(`//nav//a[@aria-label="Gina Lee"][@aria-description="Guest"]`)

@@ -29,17 +29,16 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 		alice.find(`//dialog//li[contains(., "` + address + `")][contains(., "` + words + `")]`)
 	}
 	alice.click(`//nav//button[.="Invite people"]`)
-	alice.enter(fieldNamed("Mail addresses"), "ann@example.com\ngone@example.com\nlater@example.com")
+	alice.enter(fieldNamed("Mail addresses"), "ann@example.com\ngone@example.com")
 	alice.find(`//dialog//label[.="Invite as guests"][@hidden]`)
 	alice.click(`//dialog//button[.="Invite"]`)
 	expectRow("ann@example.com", "The invitation is sent.")
 	expectRow("gone@example.com", "no such user")
-	expectRow("later@example.com", "The invitation waits for the mail server")
 	alice.inspect("invitations")
 	alice.answer("Close")
 
-	s.verb(t, "category", "new", "Clients", "--guests", "--allowed-members", "*")
-	s.verb(t, "room", "new", "Acme", "--category", "Clients", "--members", "alice")
+	s.verb(t, "category", "new", "Clients", "--guests", "--allowed-members-add", "*")
+	s.verb(t, "room", "new", "Acme", "--category", "Clients", "--members-add", "alice")
 	alice.click(`//nav//button[.="Invite people"]`)
 	alice.enter(fieldNamed("Mail addresses"), "gina@acme.test\nann@example.com")
 	alice.click(`//dialog//label[.="Invite as guests"]`)
@@ -49,4 +48,10 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 	expectRow("gina@acme.test", "The invitation is sent.")
 	expectRow("ann@example.com", "cannot be invited as a guest")
 	alice.inspect("invitations-of-guests")
+	alice.answer("Close")
+
+	alice.click(`//nav//button[.="Invite people"]`) // last, because this answer makes all other mails wait
+	alice.enter(fieldNamed("Mail addresses"), "later@example.com")
+	alice.click(`//dialog//button[.="Invite"]`)
+	expectRow("later@example.com", "The invitation waits for the mail server")
 }

@@ -262,7 +262,7 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 // files writes the files of the format and the shared ones, and calls visit for each selected event.
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
-	w.NoRecipients = !contents.NamesRecipients(&w.Settings)
+	w.NoRecipients = !contents.NamesRecipients(&w.Settings) && !w.poolHasGuests() // their list needs the rooms' roles
 	if err := w.startLists(); err != nil {
 		return nil, err
 	}

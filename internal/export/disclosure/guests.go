@@ -9,9 +9,11 @@ import (
 	"parley/log/event"
 )
 
+func (w *writing) poolHasGuests() bool { return w.Accounts != nil && w.Accounts.HasGuests() }
+
 // learnGuests notes the guests who have written, or could read, the present event of a cut, if the files show it.
 func (w *writing) learnGuests(cut compliance.Cut, e *event.Envelope) {
-	if w.Accounts == nil || !w.Accounts.HasGuests() || slices.Contains(w.Withheld, e.Room) {
+	if !w.poolHasGuests() || slices.Contains(w.Withheld, e.Room) {
 		return
 	}
 	message, isMessage := event.MessageOf(e)

@@ -256,8 +256,6 @@ export const accountItems = (chat) => [
   compactItem(chat),
   ...passwordItems(chat),
   { name: say("Second factor"), icon: "shield", run: openFactors },
-  ...(chat.state.me.guest
-    ? []
-    : [{ name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) }]),
+  !chat.state.me.guest && { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },
   { name: say("Sign-ins"), icon: "device", run: signIns },
 ];

@@ -70,7 +70,7 @@ function providerLink({ provider = "", public_url = "" }) {
 }
 
 /**
- * @param {import("./signin.js").Offer} offer @param {{address: string}} me @param {string} why
+ * @param {import("./signin.js").Offer} offer @param {{address: string, guest?: boolean}} me @param {string} why
  * @returns {Promise<boolean>}
  */
 function askForCredentials(offer, me, why) {
