@@ -67,7 +67,7 @@ func TestGuest(t *testing.T) {
 	bob.click(`//dialog[.` + guestBadge + `]//button[.="Send a message"]`)
 	bob.find(`//p[.="Guests of acme.test read this conversation"]`)
 	bob.enter(box, "Thank you"+enterKey)
-	bob.find(`//nav//a[@aria-label="Gina Lee"][@aria-description="Guest"]`)
+	bob.find(`//nav//a[@aria-label="Gina Lee"][.//*[@data-text="Guest"]]`)
 	bob.inspect("guest-conversation")
 	addGuestToRoom(bob)
 	changeEndOfGuest(alice)

@@ -14,7 +14,7 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 	relay.Refuse = func(message string) string {
 		switch {
 		case strings.Contains(message, "gone@example.com"):
-			return "550 5.1.1 no such user"
+			return "554 5.7.1 no such user"
 		case strings.Contains(message, "later@example.com"):
 			return "451 4.3.0 try again later"
 		}
