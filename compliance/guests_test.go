@@ -87,7 +87,8 @@ func TestCaseListsOnlyTheGuestsOfItsMessages(t *testing.T) {
 			}
 		}
 		isInProof := bytes.Contains(dir[proof.FileProof].Data, []byte(`"guests"`))
-		if findings := findingsOf(t, dir, key); findings != "" || !slices.Equal(got, c.want) || isInProof != (got != nil) {
+		findings := findingsOf(t, dir, key)
+		if findings != "" || !slices.Equal(got, c.want) || isInProof != (got != nil) {
 			t.Errorf("%s: guests %q, in proof.json: %t, findings %s", name, got, isInProof, findings)
 		}
 	}

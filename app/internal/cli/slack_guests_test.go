@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -24,7 +25,7 @@ func TestSlackMakesNoGuestsWithoutTheOption(t *testing.T) {
 	m.move()
 	for _, noun := range []string{"user", "group", "category"} {
 		all := m.run(noun, "get", "--json")
-		if strings.Contains(all, "guest_until") || strings.Contains(all, "built-in") || strings.Contains(all, `"guests":true`) {
+		if regexp.MustCompile(`guest_until|built-in|"guests":true`).MatchString(all) {
 			t.Errorf("%s get: %s", noun, all)
 		}
 	}
@@ -47,11 +48,13 @@ func TestSlackMakesGuestsWithTheOption(t *testing.T) {
 	}
 	listed := strings.Trim(m.run("user", "get", "--guests", "--json"), "[]\n")
 	err := json.Unmarshal([]byte(listed), &guest)
-	if err != nil || guest.User != "sip:gina@client.test" || !strings.HasPrefix(guest.Until, "2099-06-30") || !guest.MayChat {
+	hasEnd := strings.HasPrefix(guest.Until, "2099-06-30")
+	if err != nil || guest.User != "sip:gina@client.test" || !hasEnd || !guest.MayChat {
 		t.Fatalf("the guests are %s: %v", listed, err)
 	}
 	rooms := m.rooms("alice")
-	for text, want := range map[string]string{"Which?": "client.test", "in D4": "client.test", "in general": "", "in D1": ""} {
+	readers := map[string]string{"Which?": "client.test", "in D4": "client.test", "in general": "", "in D1": ""}
+	for text, want := range readers {
 		if room, found := rooms[text]; !found || strings.Join(room.Guests, " ") != want {
 			t.Errorf("the room with %q: found %t, guests of %q", text, found, room.Guests)
 		}

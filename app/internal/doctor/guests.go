@@ -47,6 +47,7 @@ func guests(f Facts, out *findings) {
 	}
 	if len(ending) > 0 {
 		out.hint("guests", "the access of these guests ends within %d days: %s. To extend it, run "+
-			"`parley user set ADDRESS --guest-until DATE`", warningDays, adminapi.FirstNames(ending, names, len(ending)))
+			"`parley user set ADDRESS --guest-until DATE`", warningDays,
+			adminapi.FirstNames(ending, names, len(ending)))
 	}
 }
