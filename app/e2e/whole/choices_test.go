@@ -20,6 +20,12 @@ func (w *world) somebodyDispensable() *person {
 	return pick(w.dice, w.present()[2:]...)
 }
 
+// someFormerName returns a name that a guest, or one of the staff, has given up.
+func (w *world) someFormerName(ofGuest bool) string {
+	isOfOther := func(name string) bool { return strings.Contains(name, "@") != ofGuest }
+	return pick(w.dice, slices.DeleteFunc(slices.Clone(w.formerNames), isOfOther)...)
+}
+
 // somebodyIn usually returns a person who may read a room, and sometimes anybody.
 func (w *world) somebodyIn(r *room) *person {
 	anybody, tries := w.somebody(), w.dice.oneIn(8)

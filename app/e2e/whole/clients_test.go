@@ -18,6 +18,7 @@ func (w *world) perform(s step) {
 	w.reconnect()
 	s.operation.run(w)
 	w.pool.Settle()
+	w.followGuests()
 	if s.operation.through.changesRights() {
 		w.rightsChanged()
 	}
@@ -68,6 +69,7 @@ func (w *world) watched(c *pooltest.Client, p *person) *pooltest.Client {
 		if p == nil {
 			return
 		}
+		p.noteLearnt(reply.Text, fmt.Sprintf("%.100s", request))
 		asked := w.wordsIn(request)
 		for _, sent := range w.wordsIn(reply.Text).without(asked) {
 			if sent.message != nil && !w.mayRead(p, sent.room) {
@@ -117,6 +119,7 @@ func (w *world) collect() {
 				l.shown[sent] = true
 				w.noteShown(p, sent, l.name)
 			}
+			p.noteLearnt(text[max(0, l.scanned-longestWord):], l.name)
 			l.scanned = len(text)
 		}
 	}
@@ -130,6 +133,7 @@ func (w *world) nodeOf(p *person) *pooltest.Node {
 
 // reconnect gives everybody who may chat a browser with an open tab.
 func (w *world) reconnect() {
+	w.followGuests()
 	for _, p := range w.present() {
 		if p.disabled || p.browser != nil && !p.tab.Ended() {
 			continue

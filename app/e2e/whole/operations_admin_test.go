@@ -15,7 +15,7 @@ import (
 )
 
 func createRoom(w *world) {
-	w.createRoom(w.sendWithPreview, pick(w.dice, categories...), pick(w.dice, "open", "closed", "secret"),
+	w.createRoom(w.sendWithPreview, pick(w.dice, w.categories...), pick(w.dice, "open", "closed", "secret"),
 		w.somebody(), pick(w.dice, w.present()...))
 }
 
@@ -39,7 +39,7 @@ func changeRoom(w *world) {
 		r.wasFindable = r.wasFindable || privacy != "secret"
 		w.sendWithPreview(`PATCH /rooms/%s {"privacy":%q}`, r.id, privacy)
 	case "move":
-		set("--category", pick(w.dice, categories...))
+		set("--category", pick(w.dice, w.categories...))
 	case "rename":
 		if name := "Room " + w.newWord(roomName, r).text; set("--name", name) {
 			r.name = name
@@ -100,7 +100,7 @@ func removeMessage(w *world, m *message) {
 }
 
 func switchHistory(w *world) {
-	w.sendWithPreview(`PATCH /categories/%s {"chat_history":%t}`, pick(w.dice, categories...), !w.dice.oneIn(3))
+	w.sendWithPreview(`PATCH /categories/%s {"chat_history":%t}`, pick(w.dice, w.categories...), !w.dice.oneIn(3))
 }
 
 func denyMember(w *world) {
@@ -108,12 +108,12 @@ func denyMember(w *world) {
 	if w.dice.oneIn(2) {
 		denied = []string{}
 	}
-	w.sendWithPreview(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, categories...), toJSON(denied))
+	w.sendWithPreview(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, w.categories...), toJSON(denied))
 }
 
 // tightenRules changes a rule that what is stored may not meet any more.
 func tightenRules(w *world) {
-	category, lifted := pick(w.dice, categories...), w.dice.oneIn(2)
+	category, lifted := pick(w.dice, w.categories...), w.dice.oneIn(2)
 	switch rule := pick(w.dice, "corrections", "file_upload", "direct_conversations", "creators", "allowed", "size"); {
 	case rule == "creators" || rule == "allowed":
 		principals := []string{w.people[0].name, w.people[1].name}
@@ -130,7 +130,7 @@ func tightenRules(w *world) {
 }
 
 func setRetention(w *world) {
-	category := pick(w.dice, categories...)
+	category := pick(w.dice, w.categories...)
 	switch pick(w.dice, "maximum", "maximum", "minimum", "purge") {
 	case "maximum":
 		w.sendWithPreview(`PATCH /categories/%s {"retention_days":%d}`, category, pick(w.dice, 0, 1, 2))
@@ -145,8 +145,8 @@ func setRetention(w *world) {
 // hire makes an account, sometimes at an address that somebody else had.
 func hire(w *world) {
 	const mostPeople = 6
-	id, reused := fmt.Sprint("new", w.step.number), pick(w.dice, w.formerNames...)
-	if len(w.present()) == mostPeople {
+	id, reused := fmt.Sprint("new", w.step.number), w.someFormerName(false)
+	if len(w.staff()) == mostPeople {
 		return
 	}
 	p := w.addPerson(id, "Newcomer")
@@ -158,10 +158,13 @@ func hire(w *world) {
 
 func rename(w *world) {
 	p, name := pick(w.dice, w.present()...), fmt.Sprint("renamed", w.step.number)
-	if reused := pick(w.dice, w.formerNames...); reused != "" && w.dice.oneIn(2) {
+	if p.guest {
+		name += "@" + guestDomain
+	}
+	if reused := w.someFormerName(p.guest); reused != "" && w.dice.oneIn(2) {
 		name = reused
 	}
-	if w.sendWithPreview(`PATCH /users/%s {"address":"%s@%s"}`, p.name, name, pooltest.Domain).OK() {
+	if w.sendWithPreview(`PATCH /users/%s {"address":%q}`, p.name, addressOf(name)).OK() {
 		w.formerNames, p.name = append(w.formerNames, p.name), name
 		w.signedOut(p)
 		// The hash of a password for SIP depends on the address.

@@ -147,7 +147,7 @@ func postFromDevice(w *world) {
 func messageFromDevice(w *world) {
 	d := w.someDevice()
 	partner := w.somebodyElse(d.owner)
-	w.writeOn(d, partner, func(text string) int { return d.Message(pooltest.UserAddress(partner.name), text) })
+	w.writeOn(d, partner, func(text string) int { return d.Message(partner.uri(), text) })
 }
 
 func readOnDevice(w *world) {
@@ -175,7 +175,7 @@ func changeDeviceSettings(w *world) {
 		return
 	}
 	w.tracef("%s changes its contacts and settings, and asks for invitations", d)
-	d.ChangeContacts("setContact", "groups", "1", "subscribed", "true", "URI", pooltest.UserAddress(w.somebody().name))
+	d.ChangeContacts("setContact", "groups", "1", "subscribed", "true", "URI", w.somebody().uri())
 	d.Try(xccos.CmdGetInv, &xccos.Data{Invites: []xccos.Inv{{ID: 1, Domain: pooltest.Domain}}})
 	note := w.newWord(otherText, nil)
 	for _, publication := range []string{

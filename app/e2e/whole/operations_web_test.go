@@ -182,6 +182,10 @@ func writeDirectly(w *world) {
 	if third := w.somebodyElse(author); w.dice.oneIn(4) {
 		partners = append(partners, third.name)
 	}
+	w.writeTo(author, partners...)
+}
+
+func (w *world) writeTo(author *person, partners ...string) {
 	if reply := w.web(author)(`POST /direct {"with":%s}`, toJSON(partners)); reply.OK() {
 		w.pool.Settle()
 		w.rightsChanged()
@@ -192,7 +196,7 @@ func writeDirectly(w *world) {
 func createOwnRoom(w *world) {
 	creator, name, privacy := w.somebody(), w.newWord(roomName, nil), pick(w.dice, "open", "secret")
 	reply := w.web(creator)(`POST /rooms {"name":"Room %s","category":%q,"privacy":%q}`,
-		name, pick(w.dice, categories...), privacy)
+		name, pick(w.dice, w.categories...), privacy)
 	if reply.OK() {
 		w.addRoom(pooltest.Decode[struct{ ID string }](w.t, reply).ID, name, privacy, creator)
 	}

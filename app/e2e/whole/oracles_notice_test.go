@@ -3,7 +3,6 @@ package whole
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -38,8 +37,7 @@ func (w *world) compareAcceptancesWithAccess() {
 	}
 	waiting := pooltest.Decode[notice](w.t, w.pool.Admin().Do("GET /notice")).NotAccepted
 	for _, p := range w.online() {
-		isOwn := func(user string) bool { return strings.HasPrefix(user, "sip:"+p.name+"@") }
-		isListed := slices.ContainsFunc(waiting, isOwn)
+		isListed := slices.Contains(waiting, p.uri())
 		if reply := p.browser.Do("GET /me"); reply.OK() == isListed {
 			w.report(noticeOracle, noticeIsBypassed, "%s gets %v, and these have not accepted: %v", p, reply, waiting)
 		}

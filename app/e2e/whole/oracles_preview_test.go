@@ -121,7 +121,7 @@ func isAutomaticChange(e pooltest.Event) bool {
 
 var (
 	removes          = regexp.MustCompile(`/messages/remove|/clear |^room rm`)
-	automaticChanges = regexp.MustCompile(`purged|removed|erased|crossing|hold_resolved|review`)
+	automaticChanges = regexp.MustCompile(`purged|user_changed|removed|erased|crossing|hold_resolved|review`)
 	// chosenAnew finds what a change does not take over from its preview: GUIDs, the present time, and random seeds.
 	chosenAnew = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|T[\d:]+\.\d+Z|[0-9a-f]{64}`)
 )

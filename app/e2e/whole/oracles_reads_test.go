@@ -167,7 +167,7 @@ func compareReadersWithShown(w *world, complain complaint) {
 func (w *world) presentAddresses() map[string]*person {
 	addresses := map[string]*person{}
 	for _, p := range w.present() {
-		addresses[pooltest.UserAddress(p.name)] = p
+		addresses[p.uri()] = p
 	}
 	return addresses
 }

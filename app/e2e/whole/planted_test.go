@@ -44,9 +44,13 @@ var plantedBugs = append([]plantedBug{
 		Name: "a disabled row is invited", File: "internal/admin/dirimport/people.go",
 		Is: "!= 0 && !row.Enabled:", Becomes: "!= 0 && !row.Enabled && !BUG:",
 	}},
-	{guestOracle, guestKnowsOthers, "guest#1", planted.Bug{
+	{guestOracle, guestListsOthers, "guest#1", planted.Bug{
 		Name: "the directory lists everybody for a guest", File: "webfront/browser/profiles.go",
 		Is: "|| !listable(user):", Becomes: "|| !listable(user) && !(BUG && st.IsGuest(c.in.User)):",
+	}},
+	{guestOracle, guestLearnsName, "guest#1", planted.Bug{
+		Name: "a guest is told the category of a room", File: "webfront/browser/internal/view/rooms.go",
+		Is: "if st.IsGuest(user) {", Becomes: "if st.IsGuest(user) && !BUG {",
 	}},
 	{"read markers", "a message becomes read that no device has shown",
 		"post#11 post#13 post#14 mark-read#26", planted.Bug{

@@ -47,7 +47,15 @@ func (m *shownMessage) mentions(p *person) bool {
 	})
 }
 
-func (p *person) address() string { return p.name + "@" + pooltest.Domain }
+func (p *person) address() string { return addressOf(p.name) }
+func (p *person) uri() string     { return "sip:" + p.address() }
+
+func addressOf(name string) string {
+	if strings.Contains(name, "@") {
+		return name
+	}
+	return name + "@" + pooltest.Domain
+}
 
 type hit struct {
 	Room    string

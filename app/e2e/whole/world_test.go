@@ -21,6 +21,7 @@ type world struct {
 	result *result
 
 	officerToken string
+	categories   []string
 	people       []*person
 	rooms        []*room
 	messages     []*message
@@ -50,7 +51,7 @@ type right struct {
 
 // A person keeps their id when they are renamed.
 type person struct {
-	id, name string
+	id, name string // the name of a guest is a whole address
 	surname  string // is in no address
 	disabled bool
 	removed  bool
@@ -65,6 +66,9 @@ type person struct {
 	unread    map[*word]bool   // as of the last look; nil: not known
 	mayBeRead map[*word]bool   // the person has marked it, or has answered on a client that had shown it
 
+	guest   bool
+	hadRoom bool              // the guest, at the last look
+	learnt  map[string]string // how the guest first got each name
 }
 
 func (p *person) String() string { return p.id }
@@ -144,10 +148,7 @@ const commonWord = "news"
 
 var wordPattern = regexp.MustCompile(`zq\d+[a-z]x`)
 
-var (
-	categories = []string{"Office", "Trading"}
-	groups     = []string{"East", "West"}
-)
+var groups = []string{"East", "West"}
 
 func newWorld(t testing.TB, p plan, r *result) *world {
 	options := pooltest.Options{Nodes: p.nodes, Program: cmp.Or(p.program, *program), Config: pooltest.Config{
@@ -157,7 +158,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	w := &world{
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
-		matters: map[string]*matter{},
+		matters: map[string]*matter{}, categories: []string{"Office", "Trading"},
 		windows: map[string]*room{},
 	}
 	admin := w.admin()
@@ -167,7 +168,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	}
 	admin.Must(`POST /groups {"name":"East","members":{"add":["ann"]}}`)
 	admin.Must(`POST /groups {"name":"West","members":{"add":["dan"]}}`)
-	for _, category := range categories {
+	for _, category := range w.categories {
 		admin.Must(`POST /categories {"name":%q,"allowed_members":{"set":["*"]},"creators":{"set":["*"]},`+
 			`"file_upload":true,"invitations":true,"direct_conversations":%t}`, category, category == "Office")
 	}
@@ -188,7 +189,7 @@ const officerAddress = "officer@" + pooltest.Domain
 func (w *world) addPerson(id, surname string) *person {
 	p := &person{
 		id: id, name: id, surname: surname, devices: map[string]*device{},
-		shown: map[*word]string{}, mayBeRead: map[*word]bool{},
+		shown: map[*word]string{}, mayBeRead: map[*word]bool{}, learnt: map[string]string{},
 	}
 	w.people = append(w.people, p)
 	return p
