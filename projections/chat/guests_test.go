@@ -158,6 +158,13 @@ func TestWhatAGuestCannotBeGiven(t *testing.T) {
 	f.refusedSaying(asGuest(gina), join(f.desk), "there is no room")
 }
 
+func TestAListOfStaffChangesNoGuest(t *testing.T) {
+	f := newFirm(t)
+	f.must(admin, f.account(gina, func(i *event.UserInfo) { i.Enabled = false }))
+	row := bulk.Row{Line: 2, Kind: bulk.KindUser, Address: gina.Address(), Has: bulk.HasEnabled, Enabled: true}
+	f.refusedSaying(admin, &ImportDirectory{Rows: []bulk.Row{row}}, "is a guest")
+}
+
 func TestAManagerIsWarnedBeforeAGuestGetsTheHistory(t *testing.T) {
 	f := newFirm(t)
 	f.must(as("cat"), join(f.deal))

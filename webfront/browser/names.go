@@ -67,9 +67,8 @@ func (c *call) suggestNames() error {
 	if written := c.r.URL.Query()["written"]; written != nil {
 		return answer.JSON(c.w, http.StatusOK, c.previewMentions(st, &room, strings.Join(written, "\n")))
 	}
-	listable := apart.Listable(st, c.in.User, room.ID)
-	groups := c.suggestGroups(st, &room, typed, listable)
-	candidates := c.mentionCandidates(st, &room, typed, listable)
+	groups := c.suggestGroups(st, &room, typed, apart.Listable(st, c.in.User, room.ID))
+	candidates := c.mentionCandidates(st, &room, typed, apart.Mentionable(st, c.in.User, room.ID))
 	writer := c.front.people.At(st).WriterIn(st, room.ID, c.in.User)
 	var near, far []suggestion
 	for _, one := range candidates[:min(len(candidates), mostSuggestions-len(groups))] {

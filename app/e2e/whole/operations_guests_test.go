@@ -38,7 +38,7 @@ func (w *world) roomsOf(p *person) []*room {
 func (w *world) someGuestRoom() *room {
 	if !slices.Contains(w.categories, guestCategory) {
 		w.admin().Must(`POST /categories {"name":%q,"guests":true,"allowed_members":{"set":["*"]},`+
-			`"creators":{"set":["*"]},"file_upload":true,"invitations":true,"direct_conversations":true}`, guestCategory)
+			`"creators":{"set":["*"]},"file_upload":true,"direct_conversations":true}`, guestCategory)
 		w.categories = append(w.categories, guestCategory)
 	}
 	find := func() []*room {
@@ -89,7 +89,7 @@ func inviteGuest(w *world) {
 	w.result.counts["guests invited"]++
 }
 
-// withGuest makes an operation on a guest and one of the guest's rooms, which does nothing while there is none.
+// withGuest makes an operation on a guest and one of the guest's rooms. While there is none, it invites one.
 func withGuest(run func(*world, *person, *room)) func(*world) {
 	return func(w *world) {
 		if guest := pick(w.dice, w.guests()...); guest != nil && guest.browser != nil {
@@ -98,7 +98,7 @@ func withGuest(run func(*world, *person, *room)) func(*world) {
 				return
 			}
 		}
-		w.result.counts["steps without a guest"]++
+		inviteGuest(w)
 	}
 }
 

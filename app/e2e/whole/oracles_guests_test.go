@@ -74,11 +74,12 @@ func (w *world) compareGuestWithRights(guest *person, complain complaint) {
 		guest.tab = nil // once is enough, and a restore may replace its pool
 		return
 	}
-	hasRoom := strings.Contains(w.admin().Must("GET /rooms?category=%s&member=%s", guestCategory, guest.name).Text, "Room ")
+	listed := w.admin().Must("GET /rooms?category=%s&member=%s", guestCategory, guest.name).Text
+	hasRoom := len(w.namedRoomsWhere(func(r *room) bool { return strings.Contains(listed, r.id) })) > 0
 	if guest.hadRoom && !hasRoom {
 		complain(guestOutlivesRoom, "%s", guest)
 	}
-	guest.hadRoom = hasRoom
+	guest.hadRoom = len(w.roomsOf(guest)) > 0
 	if guest.browser != nil {
 		w.compareDirectoryWithRooms(guest, complain)
 	}
@@ -95,8 +96,8 @@ func (w *world) compareDirectoryWithRooms(guest *person, complain complaint) {
 	for _, p := range w.present() {
 		reads, manages := p == guest, false
 		for _, r := range w.roomsOf(guest) {
-			managers := pooltest.Decode[struct{ Managers []string }](w.t, w.admin().Must("GET /rooms/%s", r.id)).Managers
-			reads, manages = reads || w.mayRead(p, r), manages || slices.Contains(managers, p.uri())
+			roles := pooltest.Decode[struct{ Managers []string }](w.t, w.admin().Must("GET /rooms/%s", r.id))
+			reads, manages = reads || w.mayRead(p, r), manages || slices.Contains(roles.Managers, p.uri())
 		}
 		isListed := slices.Contains(listed, struct{ Address string }{p.address()})
 		if reads && !isListed || isListed && !reads && !manages {

@@ -28,7 +28,7 @@ type Writer struct {
 func (n Names) WriterIn(st *chat.State, room event.RoomID, user event.Principal) Writer {
 	accounts := st.Directory().Addresses().For(user, st.Offset(), st.Domain())
 	accounts = apart.AccountsFor(st, user, accounts)
-	return Writer{names: n, state: st, accounts: accounts, mayName: apart.Listable(st, user, room)}
+	return Writer{names: n, state: st, accounts: accounts, mayName: apart.Mentionable(st, user, room)}
 }
 
 // called returns the people with a display name whom the writer may know of, and whether a longer name may follow.

@@ -51,6 +51,7 @@ var requestsOfGuests = []string{
 	`GET /rooms/{room}/names?find=canary`,
 	`GET /rooms/{room}/names?written=@{name}+@{who}+@Hannah+Smith+@hannah+smith`,
 	`POST /rooms/{room}/posts {"key":"{key}","text":"@{name} and *@{who}* #{name}"}`,
+	`POST /rooms/{room}/posts {"key":"{key}b","text":"a bribe"}`,
 	`PUT /rooms/{room}/posts/{message} {"key":"{key}c","text":"@{name}"}`,
 	`DELETE /rooms/{room}/posts/{message}?key={key}d`,
 	`GET /rooms/{room}/history`,
@@ -73,6 +74,7 @@ var requestsOfGuests = []string{
 	`GET /messages?text=in:{room}`,
 	`GET /messages?text=in:@{name}`,
 	`GET /messages?text=smith`,
+	`GET /messages?topic_feed=all`,
 	`GET /mentions`,
 	`GET /threads`,
 	`POST /read {"rooms":{"{room}":1}}`,
@@ -137,13 +139,16 @@ func newGuestTest(t *testing.T) *guestTest {
 	idOf := func(request string) string {
 		return pooltest.Decode[struct{ ID string }](t, g.admin.Must("%s", request)).ID
 	}
-	staff := map[string]string{"host": "Host", "hannah": "Hannah Smith", "canary-address": "canary-name"}
+	staff := map[string]string{"host": "Host", "hannah": "Hannah Smith", "canary-address": "Tom Baker"}
 	for name, shown := range staff {
 		g.admin.Must(`POST /users {"user":%q,"display_name":%q,"password":%q}`, name, shown, pooltest.Password)
 	}
 	g.admin.Must(`PATCH /users/hannah {"title":"canary-title","email":"canary-mail@contoso.test"}`)
 	g.admin.Must(`POST /groups {"name":"canary-group","members":{"add":["host"]}}`)
 	g.admin.Must(`POST /groups {"name":"traders","members":{"add":["hannah"]}}`)
+	g.admin.Must(`POST /groups {"name":"canary-side"}`)
+	g.admin.Must(`POST /walls {"name":"canary-barrier","between":"canary-group","and":"canary-side"}`)
+	g.admin.Must(`PUT /content-policies/canary-policy {"action":"block","terms":["bribe"]}`)
 	g.admin.Must(`POST /add-ins {"name":"canary-addin","url":"https://canary-url.test/"}`)
 	const open = `"allowed_members":{"add":["*"]},"creators":{"add":["*"]},` +
 		`"file_upload":true,"direct_conversations":true`
@@ -184,8 +189,10 @@ func (g *guestTest) writeAsStaff(key string) {
 		g.host.Must(`POST /rooms/%s/posts {"key":%q,"text":"news canary-text @%s @here",`+
 			`"files":[{"id":%q,"name":"a.txt"}]}`, room, key, guestAddress, g.file)
 	}
-	g.host.Must(`POST /rooms/%s/posts {"key":%q,"text":"news for @%s, ask @hannah or @traders in #hannah"}`,
-		g.deal, key, guestAddress)
+	const text = "news for @" + guestAddress + ", ask @hannah, @Tom Baker or @traders in #hannah"
+	g.host.Must(`POST /rooms/%s/posts {"key":%q,"text":%q}`, g.deal, key, text)
+	g.host.Must(`POST /rooms/%s/posts {"key":"link%s","text":"see https://%s/#room=%s&message=1"}`,
+		g.deal, key, g.pool.Nodes[0].HTTPS, g.rivalRoom)
 }
 
 // revealing matches what the guest has neither typed nor been told.
@@ -255,6 +262,7 @@ func TestAGuestKnowsNothingElse(t *testing.T) {
 	aboutNobody := g.askAll(g.deal, "nobody@contoso.test")
 	g.expectSame("a colleague", `\{(who|name)\}`, g.askAll(g.deal, "hannah@contoso.test"), aboutNobody)
 	g.expectSame("a rival", `\{who\}`, g.askAll(g.deal, "rita@rival.test"), aboutNobody)
+	g.expectSame("a group", `\{name\}`, g.askAll(g.deal, "traders@contoso.test"), aboutNobody)
 	aboutNoRoom := g.askAll(missingRoom, "nobody@contoso.test")
 	for _, room := range []string{g.lobby, g.rivalRoom} {
 		g.expectSame("another room", `\{room\}`, g.askAll(room, "nobody@contoso.test"), aboutNoRoom)
@@ -279,6 +287,32 @@ func TestAGuestKnowsNothingElse(t *testing.T) {
 	g.expectNoOtherWayIn()
 }
 
+// A colleague who has left the guest's room stays the author of messages, and is otherwise a stranger.
+func TestAGuestForgetsWhoHasLeft(t *testing.T) {
+	t.Parallel()
+	g := newGuestTest(t)
+	g.admin.Must(`PATCH /rooms/%s {"members":{"add":["hannah"]}}`, g.deal)
+	hannah := g.pool.SignedIn("hannah")
+	hannah.Must(`POST /rooms/%s/posts {"key":"1","text":"news"}`, g.deal)
+	g.guest.Must(`POST /direct {"with":["hannah"]}`)
+	g.admin.Must(`PATCH /rooms/%s {"members":{"remove":["hannah"]}}`, g.deal)
+	stream := g.guest.Listen("/events?tab=1&room=" + g.deal)
+	hannah.Must(`PATCH /me/profile {"status":"canary-status"}`)
+	if history := g.guest.Must("GET /rooms/%s/history", g.deal).Text; !strings.Contains(history, "Hannah Smith") {
+		t.Errorf("her message has no author: %s", history)
+	}
+	g.guest.Must("PUT /presence?tab=1&person=hannah@contoso.test")
+	if !stream.Await(`"hannah@contoso.test":""`) || strings.Contains(stream.Text(), "canary") {
+		t.Errorf("the stream has her presence or her profile: %s", stream.Text())
+	}
+	for _, request := range []string{
+		"GET /directory", "GET /people?find=hannah", "GET /people/hannah@contoso.test",
+		"GET /rooms/" + g.deal + "/members", "GET /rooms/" + g.deal + "/names", `POST /direct {"with":["hannah"]}`,
+	} {
+		g.expectNothingElse(request, g.guest.Send(request).Text)
+	}
+}
+
 // expectNoOtherWayIn tries the guest's cookie and password at the bot API and the admin API, and on a SIP device.
 func (g *guestTest) expectNoOtherWayIn() {
 	for _, route := range append(offeredUserRoutes(), "GET "+pooltest.AdminAPI+"/users") {
@@ -297,6 +331,10 @@ func (g *guestTest) expectNoOtherWayIn() {
 	}
 	if _, reply := g.pool.Bot(g.pool.Nodes[0], guestAddress, guestPassword, g.deal); reply.OK() {
 		g.t.Error("a guest gets a token")
+	}
+	phone := g.pool.Device(g.pool.Nodes[0], siptest.Options{User: guestAddress, Password: guestPassword})
+	if g.expectNothingElse("a SIP sign-in", phone.Received.Text()); phone.Registered {
+		g.t.Error("a guest signs in on a SIP device")
 	}
 }
 
@@ -334,12 +372,23 @@ func TestStaffSeeGuestsAndTheirEnd(t *testing.T) {
 	} {
 		expect(arguments, g.pool.Run(append(guestOptions, arguments)...).String(), words)
 	}
+	g.host.Must(`POST /rooms/%s/posts {"key":"2","text":"earlier"}`, g.rivalRoom)
+	for _, preview := range []string{"--what-if", "--force"} {
+		added := g.pool.MustRun("room", "set", g.rivalRoom, "--members-add", guestAddress, preview)
+		expect("room set "+preview, added.Stdout+added.Stderr, "can read all earlier messages")
+	}
 	expect("a guest as staff", g.pool.Run("user", "invite", "--force", guestAddress).String(), "is a guest")
 
 	lift := g.admin.Do(`PATCH /categories/canary-staff {"denied_members":{"remove":["Guests (built-in)"]}}`)
 	expect("lifting the denial", lift.Text, `"rule":"G2"`)
 
 	g.checkExports()
+	g.admin.Must(`PUT /holds/lawsuit {"reason":"a lawsuit","user_uri":[%q]}`, guestAddress)
+	upload := g.host.Must("POST /rooms/%s/files/1?name=a.txt&size=4 text", g.deal)
+	file := pooltest.Decode[struct{ File struct{ ID string } }](t, upload).File.ID
+	g.host.Must(`POST /rooms/%s/posts {"key":"file","files":[{"id":%q,"name":"a.txt"}]}`, g.deal, file)
+	g.guest.Must("GET /files/%s/a.txt", file)
+	link := g.invite(guestAddress, g.deal)
 	stream := g.guest.Listen("/events?room=" + g.deal)
 	g.pool.PassDays(3)
 	pooltest.Until(t, "the end of the guest's stream", stream.Ended)
@@ -349,7 +398,13 @@ func TestStaffSeeGuestsAndTheirEnd(t *testing.T) {
 	if g.guest.Do("GET /me").OK() || g.pool.Browser(g.pool.Nodes[0]).SignIn(guestAddress, guestPassword).OK() {
 		t.Error("the guest gets in after the end date")
 	}
+	if g.guest.Do("GET /files/%s/a.txt", file).OK() || g.guest.Do(`POST /session/link {"link":%q}`, link).OK() {
+		t.Error("a link works after the end date")
+	}
 	expect("the history after the end", g.host.Must("GET /rooms/%s/history", g.deal).Text, "the client writes")
+	expect("the legal hold", g.admin.Must("GET /holds/lawsuit").Text, guestAddress)
+	g.admin.Do(`POST /rooms/%s/messages/remove?reason=asked {"id":1,"remove":true}`, g.deal)
+	expect("the held message", g.admin.Must("GET /log/events?kind=posted").Text, "the client writes")
 }
 
 // checkExports checks the list of guests in eDiscovery exports, and that a data export keeps guests what they are.

@@ -352,3 +352,19 @@ func FuzzEntries(f *testing.F) {
 		}
 	})
 }
+
+func TestNoEntryGetsTheAccountOfAGuest(t *testing.T) {
+	const guest = "sip:p0@test"
+	o := newOffice(t)
+	o.do(&chat.CreateUser{User: guest, Info: event.UserInfo{DisplayName: "P0", GuestUntil: 1 << 62}})
+	before, _ := o.s.User(guest)
+	o.people[0].in[0] = true
+	report := o.run().Report
+	after, _ := o.s.User(guest)
+	if after.Info != before.Info || report.Accounts != 1 || !strings.Contains(fmt.Sprint(report.SetAside), "guest") {
+		t.Errorf("the guest is now %+v: %+v", after.Info, report)
+	}
+	if !o.s.Directory().Contains(chat.AllGuests, guest) {
+		t.Error("the guest has left the group of guests")
+	}
+}

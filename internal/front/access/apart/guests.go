@@ -28,6 +28,16 @@ func AccountsFor(st *chat.State, user event.Principal, all spans.Accounts) spans
 	}
 }
 
+// Mentionable is Listable for the names that a message turns into accounts. In a room for guests these are only the
+// names of its readers, because the stored text shows the account.
+func Mentionable(st *chat.State, user event.Principal, room event.RoomID) func(event.Principal) bool {
+	listable := Listable(st, user, room)
+	if !st.IsGuestRoom(room) {
+		return listable
+	}
+	return func(p event.Principal) bool { return listable(p) && st.Rights(room, p).Join }
+}
+
 // SpansInRoom returns the spans of a message with only the mentions that all readers of its room may see. In a room for
 // guests these are the mentions of its readers, and those of its groups by staff. The others become text.
 func SpansInRoom(

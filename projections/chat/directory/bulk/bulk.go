@@ -249,6 +249,10 @@ func (m *importer) user(r *Row) *plan.Fault {
 	} else {
 		info.DisplayName = personname.Join(r.Name, r.GivenName, r.Surname)
 	}
+	if info.GuestUntil != 0 && r.Has&HasGuestUntil == 0 { // a list of staff would enable a guest whose access has ended
+		return plan.Refuse(plan.Conflict, "G1", who,
+			"%s is a guest, and cannot be imported as staff; delete the row", who.Address())
+	}
 	if r.Has&HasUnit != 0 {
 		unit, f := plan.Place(m, r.Unit)
 		if f != nil {
