@@ -83,7 +83,7 @@ func (g *notifiedGuest) notifications(t *testing.T) (pushes []string, mails stri
 
 func TestAGuestIsNotifiedOnlyOfTheGuestsRooms(t *testing.T) {
 	g := newNotifiedGuest(t)
-	const text = "news for @gina@client.test and @here: ask @bob"
+	const text = "news for @gina@client.test and @here: ask Bob"
 	g.alice.says(g.rooms["Lobby"], text)
 	id := g.alice.says(g.deal, text)
 	pushes, mails := g.notifications(t)
@@ -147,10 +147,10 @@ func TestOnlyGuestsKeepPasswordsUnderSingleSignOnOnly(t *testing.T) {
 	if guest.ask("POST", "/session/link", h.linkChoice(t, guestURI), &me, 200); !me.MustEnrol {
 		t.Error("the guest is not asked for a second factor")
 	}
-	guest.ask("GET", "/rooms", nil, nil, 401)
+	guest.ask("GET", "/rooms", nil, nil, 403)
 	app, laptop := guest.enrolApp(), h.tab(t)
 	guest.says(deal, "hello")
-	laptop.ask("POST", "/session", Credentials{Address: guestURI.Address(), Password: guestPassword}, nil, 401)
+	laptop.ask("POST", "/session", Credentials{Address: guestURI.Address(), Password: guestPassword}, nil, 403)
 	laptop.showCode(app.recovery[0], 200).says(deal, "hello again")
 
 	h.idp.Next("9", guestURI.Address())

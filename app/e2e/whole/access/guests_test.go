@@ -191,7 +191,7 @@ func (g *guestTest) writeAsStaff(key string) {
 	}
 	const text = "news for @" + guestAddress + ", ask @hannah, @Tom Baker or @traders in #hannah"
 	g.host.Must(`POST /rooms/%s/posts {"key":%q,"text":%q}`, g.deal, key, text)
-	g.host.Must(`POST /rooms/%s/posts {"key":"link%s","text":"see https://%s/#room=%s&message=1"}`,
+	g.host.Must(`POST /rooms/%s/posts {"key":"link%s","text":"see https://%s/#%s/1"}`,
 		g.deal, key, g.pool.Nodes[0].HTTPS, g.rivalRoom)
 }
 
