@@ -108,7 +108,8 @@ func denyMember(w *world) {
 	if w.dice.oneIn(2) {
 		denied = []string{}
 	}
-	w.sendWithPreview(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, w.categories...), toJSON(denied))
+	w.sendWithPreview(`PATCH /categories/%s {"denied_members":{"set":%s}}`,
+		pick(w.dice, w.categories...), toJSON(denied))
 }
 
 // tightenRules changes a rule that what is stored may not meet any more.
