@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
@@ -92,4 +93,42 @@ func TestGroups(t *testing.T) {
 	info.NoGroupMentions = true
 	add(room, &event.RoomChanged{Info: info})
 	check(map[event.Principal][]uint64{bob: {3}})
+}
+
+// A guest stays one under a new address, and whoever gets the address later is none. The second round loads the rows.
+func TestGuestsMentionNoGroup(t *testing.T) {
+	const first, second = event.Principal("sip:gina@client.test"), event.Principal("sip:lee@client.test")
+	l, fs := projectionstest.NewLog(t), vfs.NewMem()
+	add := func(e event.Event) event.Offset { return l.Add(event.Draft{Event: e}) }
+	add(&event.GroupCreated{Group: "00000000-0000-4000-8000-00000000000c", Info: event.GroupInfo{Name: "Traders"}})
+	cases := []struct {
+		by     event.Principal
+		at     event.Offset
+		groups int
+	}{
+		{first, add(&event.UserCreated{User: first, Info: event.UserInfo{GuestUntil: 1 << 62}}), 0},
+		{second, add(&event.UserRenamed{User: first, To: second}), 0},
+		{first, add(&event.UserCreated{User: first}), 1},
+	}
+	add(&event.UserRemoved{User: second})
+	for round := range 2 {
+		s, err := projections.OpenStore("views", projections.Options{FS: fs, CacheBytes: 1 << 20})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m := New()
+		r, err := s.Run(t.Context(), l, m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		projectionstest.Wait(t, r, l.Appended())
+		for _, c := range cases {
+			if all, ok := m.Spans("@traders", c.by, c.at); !ok || len(spans.Groups(all)) != c.groups {
+				t.Errorf("round %d: %s at %d writes %+v, %t", round, c.by, c.at, all, ok)
+			}
+		}
+		if err := s.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
 }

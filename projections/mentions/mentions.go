@@ -44,7 +44,7 @@ type mention struct {
 
 // Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes) and
 // author. A name is the principal that a user had then, that of a group, or spans.Here. 'a', offset (8 bytes), principal: whether the account
-// exists from then on, or the name that the group has. 'd': the pool's domain.
+// exists from then on ("true", "false" or guestAccount), or the name that the group has. 'd': the pool's domain.
 // 'f': the offset (8 bytes) at which the pool reached format 0.6.
 const (
 	rowAccount = 'a'
@@ -53,6 +53,9 @@ const (
 	rowMessage = 'm'
 	rowName    = 'n'
 )
+
+// guestAccount is the value of the row of a guest's account. Only logs of format 0.7 have guests.
+const guestAccount = "guest"
 
 func messageKey(room event.RoomID, id uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(append([]byte{rowMessage}, room...), 0), id)
@@ -70,6 +73,7 @@ type Mentions struct {
 
 	mu       panics.RWMutex
 	accounts addresses.Book
+	guests   addresses.Book            // those of the accounts that are guests
 	groups   *map[event.GroupID]string // their names; a pointer, because Mentions of version 0.2 is comparable
 	domain   string
 	allFrom  event.Offset // see addresses.Book.WithAllFrom
@@ -84,7 +88,7 @@ var (
 
 // New returns a projection without rows, for a projections.Store to run.
 func New() *Mentions {
-	m := &Mentions{accounts: addresses.New(), groups: &map[event.GroupID]string{}}
+	m := &Mentions{accounts: addresses.New(), guests: addresses.New(), groups: &map[event.GroupID]string{}}
 	m.calls.Store(newCalls())
 	return m
 }
@@ -100,7 +104,7 @@ func (m *Mentions) Version() int { return version }
 
 // Load implements Loader.
 func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
-	accounts, groups := addresses.New(), map[event.GroupID]string{}
+	accounts, guests, groups := addresses.New(), addresses.New(), map[event.GroupID]string{}
 	domain, _, err := r.Get([]byte{rowDomain})
 	allFrom, hasAll, formatErr := r.Get([]byte{rowFormat})
 	err = errors.Join(err, formatErr, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
@@ -109,7 +113,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 			accounts.SetGroup(id, from, groups[id], string(v))
 			groups[id] = string(v)
 		} else {
-			accounts.Set(who, from, string(v) == "true")
+			noteAccount(accounts, guests, who, from, string(v))
 		}
 		return true
 	}))
@@ -119,7 +123,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.accounts, m.groups, m.domain, m.at = accounts, &groups, string(domain), at
+	m.accounts, m.guests, m.groups, m.domain, m.at = accounts, guests, &groups, string(domain), at
 	m.allFrom = 0
 	if hasAll {
 		m.allFrom = event.Offset(binary.BigEndian.Uint64(allFrom))
@@ -127,6 +131,14 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	m.calls.Store(stored)
 	m.rows.Store(&r)
 	return nil
+}
+
+// noteAccount enters the value of an account's row into the books.
+func noteAccount(accounts, guests addresses.Book, user event.Principal, at event.Offset, value string) {
+	accounts.Set(user, at, value != "false")
+	if isGuest := value == guestAccount; isGuest != guests.Has(user, at) {
+		guests.Set(user, at, isGuest)
+	}
 }
 
 // learn notes what an event changes about the meaning of names.
@@ -137,9 +149,13 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	key := func(who event.Principal) []byte {
 		return append(binary.BigEndian.AppendUint64([]byte{rowAccount}, uint64(e.Offset)), who...)
 	}
-	account := func(user event.Principal, exists bool) error {
-		m.accounts.Set(user, e.Offset, exists)
-		return w.Set(key(user), strconv.AppendBool(nil, exists))
+	account := func(user event.Principal, exists, isGuest bool) error {
+		value := strconv.FormatBool(exists)
+		if isGuest {
+			value = guestAccount
+		}
+		noteAccount(m.accounts, m.guests, user, e.Offset, value)
+		return w.Set(key(user), []byte(value))
 	}
 	group := func(id event.GroupID, name string) error {
 		if (*m.groups)[id] == name {
@@ -156,11 +172,12 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	case *event.FormatRaised:
 		return m.learnFormat(w, v.Format)
 	case *event.UserCreated:
-		return account(v.User, true)
+		return account(v.User, true, v.Info.GuestUntil != 0)
 	case *event.UserRenamed:
-		return errors.Join(account(v.User, false), account(v.To, true))
+		isGuest := m.guests.Has(v.User, e.Offset)
+		return errors.Join(account(v.User, false, false), account(v.To, true, isGuest))
 	case *event.UserRemoved:
-		return account(v.User, false)
+		return account(v.User, false, false)
 	case *event.GroupCreated:
 		return group(v.Group, v.Info.Name)
 	case *event.GroupChanged:
@@ -188,7 +205,8 @@ func (m *Mentions) Spans(text string, by event.Principal, at event.Offset) (all 
 	if at > m.at {
 		return nil, false
 	}
-	return spans.Parse(text, m.accounts.WithAllFrom(m.allFrom).For(by, at, m.domain)), true
+	names := m.accounts.WithAllFrom(m.allFrom).WithGroups(!m.guests.Has(by, at))
+	return spans.Parse(text, names.For(by, at, m.domain)), true
 }
 
 // Apply implements Projection.

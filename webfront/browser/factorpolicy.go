@@ -16,12 +16,17 @@ var routesBeforeFactor = []string{
 
 // checkFactorPolicy refuses a request whose sign-in awaits a second factor, unless its route needs none.
 func (c *call) checkFactorPolicy() error {
-	c.beforeFactor = c.front.cfg.Pool.State().AwaitsFactor(&c.in)
+	st := c.front.cfg.Pool.State()
+	c.beforeFactor = st.AwaitsFactor(&c.in)
 	if !c.beforeFactor || slices.Contains(routesBeforeFactor, c.r.Pattern) {
 		return nil
 	}
-	const text = "this pool requires a second factor of everybody: %s must set one up in the web client first"
-	return chat.Refuse(chat.CodeForbidden, text, c.in.User.Address()).Breaks(chat.RuleFactorNeeded, c.in.User)
+	whom := "everybody"
+	if !st.EverybodyNeedsFactor() {
+		whom = "guests"
+	}
+	const text = "this pool requires a second factor of %s: %s must set one up in the web client first"
+	return chat.Refuse(chat.CodeForbidden, text, whom, c.in.User.Address()).Breaks(chat.RuleFactorNeeded, c.in.User)
 }
 
 // signedInAs describes the user to a browser. Before a required second factor, the browser learns only the name.

@@ -102,6 +102,24 @@ func TestAGuestIsNotifiedOnlyOfTheGuestsRooms(t *testing.T) {
 	}
 }
 
+func TestAGuestCallsNoGroup(t *testing.T) {
+	g := newNotifiedGuest(t)
+	g.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "Traders"}, Members: []event.Principal{aliceURI}})
+	g.alice.listen()
+	for _, c := range []struct {
+		text      string
+		mentioned bool
+	}{{"@traders look", false}, {"@here look", true}} {
+		g.guest.says(g.deal, c.text)
+		reason := g.alice.notified(false)
+		var found Found
+		g.alice.ask("GET", "/mentions", nil, &found, 200)
+		if (reason != "") != c.mentioned || (len(found.Hits) > 0) != c.mentioned {
+			t.Errorf("%q notifies for the reason %q, and the mentions are %+v", c.text, reason, found.Hits)
+		}
+	}
+}
+
 func TestNothingReachesAGuestWithoutARoom(t *testing.T) {
 	g := newNotifiedGuest(t)
 	var direct Room
@@ -147,7 +165,10 @@ func TestOnlyGuestsKeepPasswordsUnderSingleSignOnOnly(t *testing.T) {
 	if guest.ask("POST", "/session/link", h.linkChoice(t, guestURI), &me, 200); !me.MustEnrol {
 		t.Error("the guest is not asked for a second factor")
 	}
-	guest.ask("GET", "/rooms", nil, nil, 403)
+	var refusal struct{ Detail string }
+	if guest.ask("GET", "/rooms", nil, &refusal, 403); !strings.Contains(refusal.Detail, "second factor of guests") {
+		t.Errorf("the guest is told: %s", refusal.Detail)
+	}
 	app, laptop := guest.enrolApp(), h.tab(t)
 	guest.says(deal, "hello")
 	laptop.ask("POST", "/session", Credentials{Address: guestURI.Address(), Password: guestPassword}, nil, 403)

@@ -52,8 +52,9 @@ func (p packedChange) before(other packedChange) bool {
 
 // Book has the changes of accounts, the newest of each account first.
 type Book struct {
-	changes table.Tree[packedChange]
-	allFrom event.Offset // see WithAllFrom
+	changes  table.Tree[packedChange]
+	allFrom  event.Offset // see WithAllFrom
+	noGroups bool         // see WithGroups
 }
 
 // New returns an empty Book.
@@ -68,11 +69,15 @@ func (b Book) ascend(from string, yield func(change) bool) {
 }
 
 // Copy returns an independent copy in O(1). Only the owner may call it.
-func (b Book) Copy() Book { return Book{table.Copy(b.changes), b.allFrom} }
+func (b Book) Copy() Book { return Book{table.Copy(b.changes), b.allFrom, b.noGroups} }
 
 // WithAllFrom returns the book in which "all" means the same as "here" from an event on, or with 0 never. That event
 // starts format 0.6, so earlier messages keep their meaning, and nodes of earlier releases never disagree.
-func (b Book) WithAllFrom(at event.Offset) Book { return Book{b.changes, at} }
+func (b Book) WithAllFrom(at event.Offset) Book { return Book{b.changes, at, b.noGroups} }
+
+// WithGroups returns the book with or without the names of groups. A guest's messages are read without them, so that a
+// guest can neither call a group nor find out that it exists.
+func (b Book) WithGroups(known bool) Book { return Book{b.changes, b.allFrom, !known} }
 
 // wordsForHere returns the names that mean all people of a room at an event.
 func (b Book) wordsForHere(at event.Offset) []string {
@@ -85,6 +90,19 @@ func (b Book) wordsForHere(at event.Offset) []string {
 // Set notes that an event has created or removed an account.
 func (b Book) Set(user event.Principal, at event.Offset, exists bool) {
 	b.changes.Set(change{spans.FoldName(user.Address()), user, at, exists}.pack())
+}
+
+// Has reports whether an account exists after an event.
+func (b Book) Has(user event.Principal, at event.Offset) (exists bool) {
+	key := spans.FoldName(user.Address())
+	b.ascend(key, func(c change) bool {
+		if c.key == key && c.user == user && c.at <= at {
+			exists = c.exists
+			return false
+		}
+		return c.key == key
+	})
+	return exists
 }
 
 // SetGroup notes that an event has changed the name of a group. It has none before it is created, and after it is removed.
@@ -126,7 +144,7 @@ func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Ac
 					spelled = c.user.Address()
 				}
 				_, group := c.user.Group()
-				if !c.exists || group && from != key || !group && spans.FoldName(spelled) != key {
+				if !c.exists || group && (from != key || b.noGroups) || !group && spans.FoldName(spelled) != key {
 					return true
 				}
 				if r := rank(!group, domain == home, domain == pool, spelled == strings.ToLower(name), spelled == event.FoldName(name)); r > best {

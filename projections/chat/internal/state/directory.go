@@ -188,7 +188,8 @@ func (s *State) User(p event.Principal) (User, bool) {
 // Spans returns the spans of a message that an author posted at an event. For events before the state was loaded, names mean the accounts
 // that it was loaded with: the projection of mentions knows the earlier ones.
 func (s *State) Spans(text string, by event.Principal, at event.Offset) []spans.Span {
-	return spans.Parse(text, s.Dir.Addresses().WithAllFrom(s.Head.format06At).For(by, at, s.Head.Domain))
+	names := s.Dir.Addresses().WithAllFrom(s.Head.format06At).WithGroups(!s.IsGuest(by))
+	return spans.Parse(text, names.For(by, at, s.Head.Domain))
 }
 
 // Users returns all accounts, by URI.

@@ -157,6 +157,7 @@ export const words = {
   "Guest": "ضيف",
   "The guest access of {0} has ended.": "انتهى وصول الضيف {0}.",
   "Guests of {0} read this room": "ضيوف من {0} يقرؤون هذه الغرفة",
+  "Guests need a second factor here.": "يحتاج الضيوف هنا إلى عامل ثانٍ.",
   "Sign in as a guest": "تسجيل الدخول كضيف",
   "This category is for rooms with guests, which are always secret.": "هذه الفئة للغرف التي فيها ضيوف، وهي سرية دائمًا.",
   "Ask for a guest": "طلب إضافة ضيف",

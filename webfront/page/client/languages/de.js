@@ -157,6 +157,7 @@ export const words = {
   "Guest": "Gast",
   "The guest access of {0} has ended.": "Der Gastzugang von {0} ist beendet.",
   "Guests of {0} read this room": "Gäste von {0} lesen in diesem Raum mit",
+  "Guests need a second factor here.": "Gäste brauchen hier einen zweiten Faktor.",
   "Sign in as a guest": "Als Gast anmelden",
   "This category is for rooms with guests, which are always secret.": "Diese Kategorie ist für Räume mit Gästen. Sie sind immer geheim.",
   "Ask for a guest": "Gast beantragen",

@@ -11,7 +11,8 @@ import { say } from "../languages/words.js";
  * @param {string} link the secret of an administrator's link, or empty
  */
 export function enrolFirst(me, link) {
-  const why = me.must_enrol ? say("Your organisation requires a second factor.") : "";
+  const rule = me.guest ? say("Guests need a second factor here.") : say("Your organisation requires a second factor.");
+  const why = me.must_enrol ? rule : "";
   return new Promise((done) => {
     const open = async () => {
       if ((await manageFactors(why, link)) || !me.must_enrol) {
