@@ -53,3 +53,24 @@ func TestErasedMessageGetsTheUploadsThatWaitedForIt(t *testing.T) {
 		t.Errorf("%v, %v", got.possibleFiles, err)
 	}
 }
+
+func TestExcerptOfAnErasedSearchIsStillListed(t *testing.T) {
+	r := newSIPRoom(t, event.Format07, 0)
+	r.add("ann", &event.FileUploaded{File: sharedFile})
+	r.add("bob", &event.MessageSearched{Rooms: []event.RoomID{lobby}, Query: event.Query{Text: "salaries"},
+		Contents: true, Excerpts: []event.FileHit{{Room: lobby, File: sharedFile}}})
+	for _, isErased := range []bool{false, true} {
+		d := deskOf(t, r.Log)
+		if isErased {
+			d.Log = erasingLog{r.Log, r.Appended()}
+		}
+		room, _ := d.State.Room(lobby)
+		readers, err := d.Readers(t.Context(), room, Subject{File: sharedFile})
+		isWanted := func(got Reader) bool {
+			return got.By == userNamed("bob") && got.Way == Excerpt && !got.Perhaps && got.Erased == isErased
+		}
+		if err != nil || !slices.ContainsFunc(readers, isWanted) {
+			t.Errorf("erased: %t; the readers are %+v, %v", isErased, readers, err)
+		}
+	}
+}
