@@ -65,7 +65,7 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 		"no invitation, as after an import, but no bots, guests or accounts with roles")
 	flags.BoolVar(&u.body.Guest, "guest", false, "invite guests, who know only their rooms and the people in them")
 	flags.StringArrayVar(&u.body.Rooms, "room", nil, "for guests: a `ROOM` of a guest category; can be repeated")
-	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` of their end, or their last day (UTC)")
+	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` when their access ends, or its last day (UTC)")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
 	flags.BoolVar(&u.changes.Force, "force", false, "invite people of other domains without a question")
