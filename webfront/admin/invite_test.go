@@ -166,7 +166,7 @@ func TestInviteLongListWithBadLines(t *testing.T) {
 	for _, step := range []struct {
 		query    string
 		accounts int
-	}{{"?what_if=true", 0}, {"", 996}} {
+	}{{"?what_if=true", 0}, {"", 997}} {
 		var named []int
 		for _, person := range f.invite(step.query, list.String()).People {
 			if !person.IsInvited() {

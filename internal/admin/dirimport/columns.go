@@ -28,9 +28,11 @@ const (
 	colProxy     = "proxy"      // addresses with their types
 	colLogin     = "login"      // sign-in name that looks like an address
 	colBlocked   = "blocked"    // the opposite of enabled
+	colGone      = "gone"       // whether or when the account was deleted or archived
 	colStatus    = "status"     // state of the account, as a word
 	colPath      = "path"       // unit in the form /Sales/Europe
 	colUserType  = "user_type"  // Member or Guest
+	colOrigin    = "origin"     // how Entra got the account
 	colNickname  = "nickname"   // the display name of somebody who has no other
 	colHash      = "hash"       // hash function of the password
 	colKnown     = "passed"     // known, but not used here
@@ -56,11 +58,14 @@ var synonyms = func() map[string]string {
 		colProxy:       "proxyaddresses emailaddresses",
 		colLogin:       "userprincipalname upn login username signinname",
 		colBlocked:     "blocksignin blockcredential accountdisabled disabled suspended",
-		colStatus:      "status accountstatus userstatus",
-		colPath:        "orgunitpath",
-		colUserType:    "usertype",
-		colHash:        "passwordhashfunction",
-		colKnown:       "objectclass samaccountname sid",
+		colGone: "softdeletiontimestamp deleteddatetime deletiontimestamp deletiontime deleteddate isdeleted " +
+			"deleted archived",
+		colOrigin:   "creationtype externaluserstate",
+		colStatus:   "status accountstatus userstatus",
+		colPath:     "orgunitpath",
+		colUserType: "usertype",
+		colHash:     "passwordhashfunction",
+		colKnown:    "objectclass samaccountname sid",
 	} {
 		for _, n := range strings.Fields(names) {
 			out[n] = column
@@ -164,9 +169,9 @@ func newHeader(cells []string) *header {
 				h.doubt = fmt.Errorf("the CSV has the column %q twice; remove one of the two", column)
 			}
 			if certainty(name) > certainty(h.names[i]) {
-				h.columns[i] = colKnown
+				h.columns[i] = secondOf(column)
 			} else {
-				column = colKnown
+				column = secondOf(column)
 			}
 		}
 		if column == "" && name != "" {
@@ -185,6 +190,17 @@ func newHeader(cells []string) *header {
 		h.passed = nil
 	}
 	return h
+}
+
+// secondOf returns the meaning of a column if another one has the same. Each mark of a guest or a leaver counts.
+func secondOf(column string) string {
+	switch column {
+	case colBlocked, colGone:
+		return colGone
+	case colOrigin:
+		return colOrigin
+	}
+	return colKnown
 }
 
 // nearColumn returns the documented column that a misspelled name probably means, or "".

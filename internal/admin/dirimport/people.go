@@ -25,6 +25,7 @@ type Person struct {
 }
 
 // Line is a line of a list that is neither blank nor a header. It has people, or is skipped, or has an error.
+// A list of recipients with a bad entry has a Line for each entry.
 type Line struct {
 	Number  int // from 1
 	Text    string
@@ -33,6 +34,7 @@ type Line struct {
 	Err     error
 
 	raw, header string
+	isEntry     bool // it is only a part of its line
 }
 
 // People is a list of people.
@@ -64,19 +66,33 @@ func ReadPeople(text string) *People {
 		}
 		if current != nil && len(current.head.names) > 1 && strings.ContainsRune(raw, current.separator) {
 			line.Err = current.read(&line)
+			people.Lines = append(people.Lines, line)
 		} else {
-			line.People, line.Err = readPasted(raw)
+			people.addPasted(line)
 		}
-		people.Lines = append(people.Lines, line)
 	}
 	people.replaceTable(current, nil)
 	return people
 }
 
+// addPasted adds a line that is not the row of a table.
+func (p *People) addPasted(line Line) {
+	var entries []string
+	if line.People, line.Err = readPasted(line.raw); line.Err != nil {
+		entries = addresslist.Recipients(line.raw)
+	}
+	if len(entries) == 0 {
+		p.Lines = append(p.Lines, line)
+	}
+	for _, entry := range entries {
+		p.addPasted(Line{Number: line.Number, Text: entry, raw: entry, header: line.header, isEntry: true})
+	}
+}
+
 // skipTitles takes the lines so far that have no address for the titles of a table.
 func (p *People) skipTitles() {
 	for i := range p.Lines {
-		if line := &p.Lines[i]; !strings.Contains(line.Text, "@") {
+		if line := &p.Lines[i]; !line.isEntry && !strings.Contains(line.Text, "@") {
 			line.Skipped, line.Err = "a title above the header", nil
 		}
 	}
@@ -137,7 +153,7 @@ type peopleTable struct {
 
 // peopleColumns are those of a table without distinguished names that ReadPeople looks at.
 var peopleColumns = slices.Concat(stateColumns, []string{
-	"kind", "address", "email", colProxy, colLogin, colUserType,
+	"kind", "address", "email", colProxy, colLogin, colUserType, colOrigin,
 	"name", "display_name", colNickname, "given_name", "surname",
 })
 

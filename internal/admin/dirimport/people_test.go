@@ -36,6 +36,11 @@ var pastedLists = [][2]string{
 	{"sep=;\nE-Mail;Name;Vorname\n;;\nann@x.test;Lee;Ann", annLee},
 	{"Last name,First name,Address,Email\nLee,Ann,\"1, High St\",ann@x.test", annLee},
 	{"Bob (Sales) <bob@x.test<mailto:bob@x.test>>; a@x.test", "Bob (Sales)=bob@x.test|=a@x.test"},
+	{"Marsh, Judy <j@x.test>; Sales Team; Kim Kay <k@x.test>", "Marsh, Judy=j@x.test|line 1|Kim Kay=k@x.test"},
+	{"To: Sales; Ann Lee <ann@x.test>;\nEmail\nb@x.test", "line 1|" + annLee + "|=b@x.test"},
+	{"a@x.test; bob@, c@x.test", "=a@x.test|line 1|=c@x.test"},
+	{"Lee, Ann <ann@x.test>, Bob <bob@x>", "Lee, Ann=ann@x.test|line 1"},
+	{"Ann <ann@x.test>\tTax; Law\tBoss <boss@x.test>", "line 1"},
 	{"Bob <bob@x.test<mailto:boss@x.test>>", "line 1"},
 	{"Name,Email,Note\nAnn Lee,ann@x.test,\"Assistant:\npat@x.test\nmornings\"\nTom", annLee + "|line 5"},
 	{"Ann,ann@x.test,\"Assistant:\npat@x.test\nmornings\"\nb@x.test", "line 1|=b@x.test"},
@@ -53,7 +58,8 @@ var pastedLists = [][2]string{
 var badLines = []string{
 	"Tom Baker", "ann@localhost", "ann@@x.test", "@x.test", "ann@", "ann lee@x.test", "ann@x..test", "ann@x,test",
 	"ann@-x.test", "ann@x.test.", "a..b@x.test", "'ann@x.test", "ann@x.test’", "Ann Lee <ann@x.test", "jörg@x.test",
-	"Tom Baker; ann@x.test", "bob.x.test, ann@x.test", "ann@x.test; bob@", "boss@x.test <ann@x.test>",
+	"Tom Baker; ann@x.test", "bob.x.test, ann@x.test", "Ann; ann@x.test; boss@x.test",
+	"boss@x.test <ann@x.test>",
 	"Ann Lee\tTax\tann@x.test", "Ann\tann@x.test\tboss@x.test", "Jos\xe9 <jose@x.test>", "A\u202eB <ann@x.test>",
 	"Ann (Tax <ann@x.test>", "https://x.test/@ann.lee", strings.Repeat("a", 65) + "@x.test",
 }
@@ -95,6 +101,12 @@ func TestBadLinesKeepTheirHeader(t *testing.T) {
 	}
 }
 
+func TestBadLinesHaveOnlyTheBadRecipients(t *testing.T) {
+	if got := ReadPeople("Ann <ann@x.test>; Sales Team; b@x.test; cy@").BadLines(); got != "Sales Team\ncy@" {
+		t.Errorf("got %q", got)
+	}
+}
+
 // exports have Ann Lee, and otherwise only people who get no account that works.
 var exports = map[string]string{
 	"Slack": `username,email,status,billing-active,has-2fa,has-sso,userid,fullname,displayname,expiration-timestamp
@@ -111,6 +123,28 @@ Olga,Old,olga@x.test,****,Suspended
 False,Leeds,Ann Lee,Ann,Lee,SMTP:ann@x.test+smtp:a@x.test,ann@x.test
 True,Leeds,Olga Old,Olga,Old,SMTP:olga@x.test,olga@x.test
 `,
+	"Microsoft 365, guests and deleted": "" +
+		`Display name,Proxy addresses,Soft deletion time stamp,User principal name,Block credential
+Ann Lee,SMTP:ann@x.test,,ann@x.test,False
+Olga Old,SMTP:olga@x.test,2026-12-20 10:00:00Z,olga@x.test,False
+Otto Old,SMTP:otto@x.test,12/20/2026 10:00:00 AM,otto@x.test,False
+Gus,SMTP:gus@client.test,,gus_client.test#EXT#@x.onmicrosoft.com,False
+`,
+	"Entra": `userPrincipalName,displayName,mail,userType,creationType,externalUserState,deletedDateTime
+ann_y.test#EXT#@x.test,Ann Lee,ann@x.test,Member,Invitation,Accepted,
+gus_client.test#ext#@x.test,Gus,gus@client.test,,,,
+gil@x.test,Gil,gil@client.test,,Invitation,,
+guy@x.test,Guy,guy@client.test,,,PendingAcceptance,
+olga@x.test,Olga,olga@x.test,Member,,,2026-12-20T10:00:00Z
+`,
+	"Google's API": `primaryEmail,fullName,archived,deletionTime,suspended,disabled
+ann@x.test,Ann Lee,False,Never,False,
+olga@x.test,Olga,True,,False,
+otto@x.test,Otto,False,2026-12-20T10:00:00.000Z,False,
+omar@x.test,Omar,False,,False,True
+`,
+	"states that disagree": "Email,Full name,Enabled,Status\nann@x.test,Ann Lee,yes,Active\no@x.test,O,no,Active\n",
+	"an unclear mark":      "Email,Full name,Archived\nann@x.test,Ann Lee,not yet\n",
 	"Microsoft's template": `Username,First name,Last name,Display name,Alternate email address,Address,City
 ann@x.test,Ann,Lee,Ann Lee,ann@home.test,1 Microsoft way,Redmond
 `,
@@ -168,10 +202,22 @@ func TestAccountAndMailboxOfARow(t *testing.T) {
 	}
 }
 
+// Release 0.6 imported the account under its sign-in name, so another address would make a second one.
+func TestSignInNameIsTheAccountAndPrimaryProxyTheMailbox(t *testing.T) {
+	const text = "Proxy addresses,User principal name\nsmtp:cm@t.test+SMTP:cora@x.test,cm@t.test\n" +
+		"SMTP:Bo@x.test,bo@x.test\n"
+	got := ReadPeople(text).Lines[0].People
+	if want := []Person{{Account: "cm@t.test", Mail: "cora@x.test"}}; !slices.Equal(got, want) {
+		t.Errorf("got %v", got)
+	}
+	want(t, read(t, FormatCSV, text, Options{}), "2 user Address=cm@t.test Email=cora@x.test\n3 user Address=bo@x.test")
+}
+
 // Release 0.6 invited these people, so they are not refused.
 func TestUnclearStatesAreWarnedOf(t *testing.T) {
 	for text, warning := range map[string]string{
 		"Name,Email,Status\nAnn Lee,ann@x.test,Part-time": `line 2: "Part-time" in the column "Status"`,
+		"Name,Email,Deleted\nAnn Lee,ann@x.test,soon":     `"soon" in the column "Deleted"`,
 		"Name,Email,Enabeld\nAnn Lee,ann@x.test,False":    "did you mean enabled?",
 	} {
 		got := strings.Join(ReadPeople(text).Warnings, "\n")

@@ -95,7 +95,7 @@ type table struct {
 }
 
 // stateColumns say whether an account may be used.
-var stateColumns = []string{"enabled", "remove", colBlocked, colStatus}
+var stateColumns = []string{"enabled", "remove", colBlocked, colGone, colStatus}
 
 func (t *table) has(column string) bool { return slices.Contains(t.head.columns, column) }
 
@@ -276,6 +276,9 @@ func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip stri
 		if skip, err = t.account(&row, said, cells); skip != "" || err != nil {
 			return row, skip, err
 		}
+		if !t.has("email") {
+			setMailFromProxies(&row, said[colProxy])
+		}
 		hasNoName := row.DisplayName == "" && row.Name+row.GivenName+row.Surname == ""
 		if hasNoName && said[colNickname] != "" {
 			setField(&row, "display_name", personname.Tidy(said[colNickname]))
@@ -316,8 +319,10 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 		if column == "remove" {
 			row.Remove = v
 		} else {
-			row.Enabled, row.Has = v == (column == "enabled"), row.Has|bulk.HasEnabled
+			setEnabled(row, v == (column == "enabled"))
 		}
+	case colGone:
+		return t.gone(row, value)
 	case colStatus:
 		return status(row, value)
 	case colPath:
@@ -341,37 +346,6 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 	return nil
 }
 
-// The states of accounts, in the form of plainName: those of Google, Okta and Slack, and of lists of staff.
-var (
-	activeStates = strings.Fields(`active provisioned recovery passwordexpired lockedout passwordreset
-		member fullmember invitedmember admin owner primaryowner workspaceadmin workspaceowner primaryworkspaceowner
-		orgadmin orgowner primaryorgowner enabled current employed aktiv`)
-	inactiveStates = strings.Fields(`suspended deprovisioned deactivated staged archived inactive deleted
-		disabled blocked left leaver former terminated resigned retired offboarded
-		inaktiv deaktiviert gesperrt ausgeschieden`)
-	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
-)
-
-// status reads the state of an account.
-func status(row *chat.ImportRow, value string) error {
-	switch state := plainName(value); {
-	case state == "", state == "bot", slices.Contains(guestStates, state): // account skips bots and guests
-		return nil
-	case slices.Contains(activeStates, state):
-		row.Enabled = true
-	case slices.Contains(inactiveStates, state):
-		row.Enabled = false
-	default:
-		on, err := userinput.Bool(value)
-		if err != nil {
-			return fmt.Errorf("%q is not a known state of an account; use active or suspended", value)
-		}
-		row.Enabled = on
-	}
-	row.Has |= bulk.HasEnabled
-	return nil
-}
-
 // unitOf returns the distinguished name of a unit that is given as a path.
 func unitOf(path string) string {
 	steps := strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
@@ -384,10 +358,10 @@ func unitOf(path string) string {
 
 // account finds the SIP address of an account. The table may have it in another column.
 func (t *table) account(row *chat.ImportRow, said map[string]string, cells []string) (skip string, err error) {
-	switch state := plainName(said[colStatus]); {
-	case strings.EqualFold(said[colUserType], "guest"), slices.Contains(guestStates, state):
+	switch {
+	case t.isGuest(said, cells):
 		return "a guest of another organisation", nil
-	case state == "bot":
+	case plainName(said[colStatus]) == "bot":
 		return "a bot", nil
 	}
 	if from := t.in.o.AddressFrom; len(from) > 0 {
@@ -406,6 +380,7 @@ func (t *table) account(row *chat.ImportRow, said map[string]string, cells []str
 		return "", nil
 	}
 	row.Address = ""
+	// The sign-in name comes before the mail address among the proxies: release 0.6 has made accounts under it.
 	for _, from := range []struct{ column, as string }{{colProxy, "proxyAddresses"}, {"email", ""}, {colLogin, ""}} {
 		if row.Address != "" || from.column == colLogin && t.has("email") {
 			break
@@ -431,6 +406,14 @@ func (t *table) isStreet(row *chat.ImportRow) bool {
 	}
 	hasColumn := func(name string) bool { return t.head.named(name) >= 0 }
 	return strings.Contains(row.Address, " ") || slices.ContainsFunc([]string{"city", "ort", "stadt"}, hasColumn)
+}
+
+// setMailFromProxies sets the mail address if mail to the account's own address would miss the primary one.
+func setMailFromProxies(row *chat.ImportRow, proxies string) {
+	mailbox, err := addresslist.ParseOne(mailAmongProxies(proxies))
+	if err == nil && event.UserPrincipal(mailbox.Address) != event.UserPrincipal(row.Address) {
+		setField(row, "email", mailbox.Address)
+	}
 }
 
 // mailAmongProxies returns the primary mail address in a cell of proxy addresses, or one without a type, or "".

@@ -23,8 +23,9 @@ type Person struct {
 const separators = "\t;,"
 
 var (
-	fieldName     = regexp.MustCompile(`(?i)^(to|cc|bcc|from|an|von):\s`)
-	brokenAddress = regexp.MustCompile(`\.[a-z]{2,}$`)
+	fieldName        = regexp.MustCompile(`(?i)^(to|cc|bcc|from|an|von):\s`)
+	bracketedAddress = regexp.MustCompile(`<` + addressWord + `>`)
+	brokenAddress    = regexp.MustCompile(`\.[a-z]{2,}$`)
 
 	errLineBreak = errors.New("a cell has several lines; add a header row with Name and Email")
 	errColumns   = errors.New("it is unclear which column has the name; add a header row with Name and Email")
@@ -36,6 +37,24 @@ func ParseLine(line string) ([]Person, error) {
 		return nil, errLineBreak
 	}
 	return parseList(fieldName.ReplaceAllString(userinput.Trim(line), ""), separators)
+}
+
+// Recipients divides a line into entries that ParseLine can read one by one. It returns nil for a single entry, and
+// for what may be a row of a table, where an address could be that of somebody's manager.
+func Recipients(line string) []string {
+	text := fieldName.ReplaceAllString(userinput.Trim(line), "")
+	if strings.ContainsAny(text, "\t\n") {
+		return nil
+	}
+	entries := filledParts(text, ';')
+	if len(entries) == 1 {
+		entries = joinSurnames(filledParts(entries[0], ','))
+	}
+	hasName := slices.ContainsFunc(entries, func(entry string) bool { return !hasAddress(entry) })
+	if len(entries) < 2 || hasName && !slices.ContainsFunc(entries, bracketedAddress.MatchString) {
+		return nil
+	}
+	return entries
 }
 
 // ParseOne reads one mail address, which may have a name.
@@ -98,7 +117,7 @@ func parseList(text, separators string) (people []Person, err error) {
 	if separators == "" {
 		return parseEntry(text, parseAddress)
 	}
-	parts := slices.DeleteFunc(split(text, rune(separators[0])), func(part string) bool { return unquote(part) == "" })
+	parts := filledParts(text, rune(separators[0]))
 	if separators[0] == ',' {
 		parts = joinSurnames(parts)
 	}
@@ -158,6 +177,11 @@ func joinSurnames(parts []string) (joined []string) {
 		first = i + 1
 	}
 	return append(joined, parts[first:]...)
+}
+
+// filledParts is split without the empty parts.
+func filledParts(text string, separator rune) []string {
+	return slices.DeleteFunc(split(text, separator), func(part string) bool { return unquote(part) == "" })
 }
 
 // split divides a text at a separator outside double quotes and parentheses, and trims the parts.
