@@ -92,7 +92,7 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 		return err
 	}
 	accounts := poolAccounts{client: c}
-	d.options.HasAccount = accounts.has
+	d.options.HasAccount, d.options.HasAddress = accounts.has, accounts.hasAddress
 	groups := poolGroups{client: c}
 	d.options.FindGroup = groups.find
 	rows, bad, err := d.read(ctx, format, file)

@@ -64,6 +64,9 @@ type Options struct {
 	// HasAccount, if set, reports whether the pool has the entry with this id and name under an address. An entry of a
 	// file that has several addresses then keeps that one.
 	HasAccount func(ctx context.Context, address, id, name string) (bool, error)
+	// HasAddress, if set, reports whether any account of the pool has an address. Such an account keeps its mail
+	// address if a table has no column for it.
+	HasAddress func(ctx context.Context, address string) (bool, error)
 	// FindGroup, if set, is asked about the posixGroups of a file.
 	FindGroup FindGroup
 	// AllPeople says that the file has all people, so that a memberUid which names none of them means nobody.

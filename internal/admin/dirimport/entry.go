@@ -222,7 +222,7 @@ func (in *reading) person(row chat.ImportRow, e *entry) (chat.ImportRow, string,
 	return row, "", err
 }
 
-// poolError is an error of Options.HasAccount. It is no fault of a row, and ends the reading.
+// poolError is an error of a question to the pool. It is no fault of a row, and ends the reading.
 type poolError struct{ error }
 
 func (e poolError) Unwrap() error { return e.error }

@@ -2,6 +2,7 @@ package dirimport
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -211,6 +212,8 @@ func TestSignInNameIsTheAccountAndPrimaryProxyTheMailbox(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 	want(t, read(t, FormatCSV, text, Options{}), "2 user Address=cm@t.test Email=cora@x.test\n3 user Address=bo@x.test")
+	existing := Options{HasAddress: func(context.Context, string) (bool, error) { return true, nil }}
+	want(t, read(t, FormatCSV, text, existing), "2 user Address=cm@t.test\n3 user Address=bo@x.test")
 }
 
 // Release 0.6 invited these people, so they are not refused.

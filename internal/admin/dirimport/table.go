@@ -144,6 +144,10 @@ func (t *table) row(record []string, line uint32) bool {
 		return t.in.take(e, name)
 	}
 	row, skip, err := t.flat(cells, line)
+	if errors.As(err, new(poolError)) {
+		t.in.yield(chat.ImportRow{}, err)
+		return false
+	}
 	if err != nil {
 		return t.bad(line, err)
 	}
@@ -276,8 +280,8 @@ func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip stri
 		if skip, err = t.account(&row, said, cells); skip != "" || err != nil {
 			return row, skip, err
 		}
-		if !t.has("email") {
-			setMailFromProxies(&row, said[colProxy])
+		if err := t.setMailFromProxies(&row, said[colProxy]); err != nil {
+			return row, "", err
 		}
 		hasNoName := row.DisplayName == "" && row.Name+row.GivenName+row.Surname == ""
 		if hasNoName && said[colNickname] != "" {
@@ -408,12 +412,25 @@ func (t *table) isStreet(row *chat.ImportRow) bool {
 	return strings.Contains(row.Address, " ") || slices.ContainsFunc([]string{"city", "ort", "stadt"}, hasColumn)
 }
 
-// setMailFromProxies sets the mail address if mail to the account's own address would miss the primary one.
-func setMailFromProxies(row *chat.ImportRow, proxies string) {
-	mailbox, err := addresslist.ParseOne(mailAmongProxies(proxies))
-	if err == nil && event.UserPrincipal(mailbox.Address) != event.UserPrincipal(row.Address) {
-		setField(row, "email", mailbox.Address)
+// setMailFromProxies gives a new account the primary mail address, if that is not the account's own address.
+func (t *table) setMailFromProxies(row *chat.ImportRow, proxies string) error {
+	if proxies == "" || t.has("email") {
+		return nil
 	}
+	mailbox, err := addresslist.ParseOne(mailAmongProxies(proxies))
+	if isOther := err == nil && event.UserPrincipal(mailbox.Address) != event.UserPrincipal(row.Address); !isOther {
+		return nil
+	}
+	if hasAddress := t.in.o.HasAddress; hasAddress != nil {
+		switch exists, err := hasAddress(t.in.ctx, row.Address); {
+		case err != nil:
+			return poolError{err}
+		case exists:
+			return nil
+		}
+	}
+	setField(row, "email", mailbox.Address)
+	return nil
 }
 
 // mailAmongProxies returns the primary mail address in a cell of proxy addresses, or one without a type, or "".
