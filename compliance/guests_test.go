@@ -3,6 +3,7 @@ package compliance_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -90,6 +91,65 @@ func TestCaseListsOnlyTheGuestsOfItsMessages(t *testing.T) {
 		findings := findingsOf(t, dir, key)
 		if findings != "" || !slices.Equal(got, c.want) || isInProof != (got != nil) {
 			t.Errorf("%s: guests %q, in proof.json: %t, findings %s", name, got, isInProof, findings)
+		}
+	}
+}
+
+func TestCaseListsGuestsWhoCameLater(t *testing.T) {
+	const late, gone = event.Principal("sip:tim@client.test"), event.Principal("sip:uma@client.test")
+	o := newOfficeWithGuests(t)
+	var deal event.RoomID
+	for room := range o.State().RoomsOfGuest(writingGuest) {
+		deal = room.ID
+	}
+	admit := func(guest event.Principal) {
+		o.admin(&chatcmd.AdmitGuest{User: guest, Until: 4e18, Rooms: []event.RoomID{deal}})
+	}
+	disable := func(guest event.Principal) {
+		account, _ := o.State().User(guest)
+		account.Info.Enabled = false
+		o.admin(&chat.ChangeUser{User: guest, Info: account.Info})
+	}
+	admit(gone)
+	disable(gone)
+	disable(readingGuest)
+	o.say(adaptertest.Alice, deal, "a second offer")
+	admit(late)
+	admit(readingGuest)
+
+	const offer, answer, second = "an offer", "an answer", "a second offer"
+	offsets := map[string]string{"": ""}
+	for offset := event.Offset(1); offset <= o.Head(); offset++ {
+		events, err := o.Read(offset, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if message, isMessage := event.MessageOf(&events[0]); isMessage {
+			offsets[message.Text] = fmt.Sprint(uint64(offset))
+		}
+	}
+	row := func(name, first, last, access string) string {
+		return strings.Join([]string{name + "@client.test", offsets[first], offsets[last], access}, " ")
+	}
+	all := []string{
+		row("gina", offer, second, "at the time"), row("rita", offer, answer, "at the time"),
+		row("tim", offer, second, "later"), row("uma", offer, answer, "later"), row("rita", second, second, "later"),
+	}
+	for name, c := range map[string]struct {
+		asked compliance.Asked
+		want  []string
+	}{
+		"the room":         {compliance.Asked{Rooms: []string{"Deal"}}, all},
+		"a selection":      {compliance.Asked{Rooms: []string{"Deal"}, SelectedOnly: true}, all},
+		"a silent subject": {compliance.Asked{People: []string{"bob", late.Address()}}, []string{row("tim", "", "", "")}},
+	} {
+		dir, key := o.caseWithGuestList(c.asked)
+		var got []string
+		for _, cells := range rowsOf(t, dir, guestlist.File) {
+			got = append(got, cells[0]+" "+strings.Join(cells[3:], " "))
+		}
+		if findings := findingsOf(t, dir, key); findings != "" || !slices.Equal(got, c.want) {
+			t.Errorf("%s: guests %q, want %q; findings %s", name, got, c.want, findings)
 		}
 	}
 }

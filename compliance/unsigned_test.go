@@ -239,6 +239,8 @@ func TestUnsigned(t *testing.T) {
 			guest(func(g *guestlist.Guest) { g.First = g.Last + 1 }), nil},
 		{"case.guests.last", "before the guest's message", withGuests, guestsKey,
 			guest(func(g *guestlist.Guest) { g.Last-- }), nil},
+		{"case.guests.later", "of an author", withGuests, guestsKey,
+			guest(func(g *guestlist.Guest) { g.Later = true }), nil},
 		{"case.guests.name", "another", withGuests, guestsKey,
 			guest(func(g *guestlist.Guest) { g.Name = "Eve" }), vouchesForGuests},
 		{"case.mentioned.first", "before the case", discreet, discreetKey,

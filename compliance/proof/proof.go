@@ -182,7 +182,7 @@ type Case struct {
 	SealedPurges []event.Offset `json:"sealed_purges,omitempty"`
 	// Mentioned names the people whom the texts of the case mention. Only the pool's signature vouches for it.
 	Mentioned []mentioned.Name `json:"mentioned,omitempty"`
-	// Guests names the guests who have written, or could read, the messages of the case.
+	// Guests names the guests who are in the case, or could read its messages, then or later.
 	Guests []guestlist.Guest `json:"guests,omitempty"`
 
 	Custodians

@@ -98,6 +98,11 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if d.Complete {
 		return accounts.Decider(d).WithReason(out)
 	}
+	if change, ok := r.Command.(*ChangeUser); ok {
+		if err := guests.Decider(d).CheckReturn(change.User, &change.Info); err != nil {
+			return Decision{}, err
+		}
+	}
 	if _, checked := r.Command.(*chatcmd.AdmitGuest); !checked {
 		if out, err = guests.Decider(d).WithGuests(out); err != nil {
 			return out, err

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -238,6 +239,40 @@ func TestAGuestEndsAtTheDate(t *testing.T) {
 	f.must(f.ann, f.admit(gina, f.rivalDeal))
 	if f.s.Rights(f.deal, gina).Join || !f.s.Rights(f.rivalDeal, gina).Join {
 		t.Error("a new invitation must give its own rooms, and only those")
+	}
+}
+
+func TestAnEndedGuestReturnsOnlyWithARoomAndADate(t *testing.T) {
+	f := newFirm(t)
+	enable := func(i *event.UserInfo) { i.Enabled = true }
+	extend := func(i *event.UserInfo) { i.GuestUntil += event.Time(time.Hour) }
+	f.must(as("dan"), f.roles(f.rivalDeal, give(rival, 0)))
+	f.refusedSaying(admin, f.account(rival, enable), "with the last room")
+	f.refusedSaying(admin, f.account(rival, extend), "user invite --guest")
+
+	f.now += event.Time(time.Hour)
+	f.refusedSaying(admin, f.account(gina, enable), "ended at")
+	f.must(admin, f.account(gina, func(i *event.UserInfo) { i.Enabled = false }))
+	f.refusedSaying(admin, f.account(gina, extend), "--disabled=false")
+	both := f.account(gina, extend)
+	both.Info.Enabled = true
+	if f.must(admin, both); !f.s.Rights(f.deal, gina).Join {
+		t.Error("the guest stays locked out")
+	}
+}
+
+func TestARefusedUploadNamesTheCategoryOnlyToStaff(t *testing.T) {
+	f := newFirm(t)
+	f.must(asGuest(gina), join(f.deal))
+	f.must(as("cat"), join(f.deal))
+	for _, allowsFiles := range []bool{false, true} {
+		f.must(admin, f.edit(f.clients, func(i *event.CategoryInfo) { i.FileUpload, i.FileQuota = allowsFiles, 1 }))
+		for _, person := range []event.Principal{gina, user("cat")} {
+			err := f.s.MayUpload(f.deal, person, 2)
+			if err == nil || strings.Contains(err.Error(), "Clients") == (person == gina) {
+				t.Errorf("%s, where files are allowed (%t): %v", person, allowsFiles, err)
+			}
+		}
 	}
 }
 

@@ -275,7 +275,9 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 		t.At = out.Offset
 		made := PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
 		if mailTo != "" {
-			if err := a.Mail.SendInvitation(r.Context(), a.core.MailRecipient(r, user, mailTo), made.Link); err != nil {
+			to := a.core.MailRecipient(r, user, mailTo)
+			to.GuestUntil = u.Info.GuestUntil
+			if err := a.Mail.SendInvitation(r.Context(), to, made.Link); err != nil {
 				return chat.Refuse(chat.CodeConflict, "the mail to %s was not sent: %v; correct the cause, or "+
 					"make a link without mail", mailTo, err)
 			}

@@ -147,7 +147,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		a.warnOfOlderVerifier(recipient, w.VerdictCover, w.Checked)
 		if w.LacksGuestList {
-			a.Warn("guests wrote or could read messages of this export, but it does not list them. " +
+			a.Warn("guests are in this export or could read its messages, but it does not list them. " +
 				"Only an export for parley-verify 0.7 has guests.csv")
 		}
 		if a.JSON {

@@ -68,7 +68,7 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` when their access ends, or its last day (UTC)")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
-	flags.BoolVar(&u.changes.Force, "force", false, "invite people of other domains without a question")
+	flags.BoolVar(&u.changes.Force, "force", false, "do not ask about other domains, or about earlier messages")
 	return cmd
 }
 
@@ -146,10 +146,14 @@ func (u *userInvite) confirmDomains() error {
 	if len(u.body.Domains) == 0 || u.changes.Force {
 		return nil
 	}
-	if !u.Asks(&u.changes) {
-		return errors.New("nobody was invited; to invite people of another domain, add --force")
+	purpose, question := "invite people of another domain", "Invite people of "+strings.Join(u.body.Domains, ", ")+"?"
+	if u.body.Guest {
+		purpose, question = "let the guests read the earlier messages", "Let the guests read the earlier messages?"
 	}
-	return u.Confirm(&u.changes, "Invite people of "+strings.Join(u.body.Domains, ", ")+"?")
+	if !u.Asks(&u.changes) {
+		return errors.New("nobody was invited; to " + purpose + ", add --force")
+	}
+	return u.Confirm(&u.changes, question)
 }
 
 // report prints the result, and returns an error if an entry needs the administrator's attention.

@@ -69,7 +69,7 @@ type Case struct {
 	Uploaded func(event.FileID) (event.Offset, error)
 	// Files has the shared files for formats that attach them.
 	Files compliance.SharedFiles
-	// Accounts is a state that has all events of the case. Only the format RSMF needs it, to tell people apart.
+	// Accounts is a state that has all events of the case. RSMF and the list of guests need it.
 	Accounts *chat.State
 	// RSMFLimits are those of the format RSMF, which needs no Adapter.
 	RSMFLimits rsmf.Limits
@@ -158,7 +158,10 @@ type writing struct {
 	keepSealed func(*event.Envelope, *chat.Room) error
 
 	mentioned mentioned.Names
-	guests    guestlist.List
+
+	guests       guestlist.List
+	activeGuests guestlist.List // who have caused selected events other than messages
+	guestAccess  guestAccess
 
 	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
 	restored  contents.Restorations // the proof names only the rooms with selected events
@@ -267,6 +270,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		return nil, err
 	}
 	if err := w.findRestored(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.findGuestAccess(ctx); err != nil {
 		return nil, err
 	}
 	hidden, err := w.findHidden(ctx)

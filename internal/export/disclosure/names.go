@@ -115,6 +115,7 @@ func (w *writing) discloseLastNames() (all bool) {
 // describePeople completes what proof.json says about the people, once the files are written. It chooses the second
 // format of the page only if the case needs it, so that verifiers of version 0.3 can check all other cases.
 func (w *writing) describePeople(hasLastNames bool) {
+	w.addGuestsWithoutMessages()
 	w.about.Mentioned, w.about.Guests = w.mentioned.List(), w.listedGuests()
 	if w.Now == nil {
 		return

@@ -60,7 +60,8 @@ func (s *Sender) deliver(ctx context.Context, to Recipient, subject string, para
 	if !valid {
 		return nil, mailerr.Permanent.Wrap(fmt.Errorf("%.100q is no mail address", to.Address))
 	}
-	return s.transmit(ctx, recipient, s.compose(Recipient{recipient, to.Language}, subject, paragraphs))
+	to.Address = recipient
+	return s.transmit(ctx, recipient, s.compose(to, subject, paragraphs))
 }
 
 // record notes what an attempt shows about the server and the recipient.

@@ -22,11 +22,14 @@ const (
 type Recipient struct {
 	Address  string
 	Language Language
+
+	GuestUntil event.Time // for an invitation: the end of a guest's access; 0 for staff
 }
 
 // To returns a recipient with some preferences. fallback is for somebody who has never used the web client.
 func To(address string, preferences event.Preferences, fallback Language) Recipient {
-	return Recipient{address, cmp.Or(known(preferences.Language), known(preferences.ClientLanguage), fallback)}
+	language := cmp.Or(known(preferences.Language), known(preferences.ClientLanguage), fallback)
+	return Recipient{Address: address, Language: language}
 }
 
 // RequesterLanguage returns the language of somebody who asks for a mail, from the header Accept-Language of the

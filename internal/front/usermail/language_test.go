@@ -42,7 +42,7 @@ func TestEveryMailIsTranslated(t *testing.T) {
 		}
 		for n := 1; n <= 2; n++ {
 			samples := map[reflect.Kind]any{reflect.Interface: t.Context(), reflect.String: "3", reflect.Int: n,
-				reflect.Bool: n == 1, reflect.Struct: Recipient{"ann@mail.test", arabic}}
+				reflect.Bool: n == 1, reflect.Struct: Recipient{"ann@mail.test", arabic, 1}}
 			var arguments []reflect.Value
 			for parameter := range write.Type().Ins() {
 				arguments = append(arguments, reflect.ValueOf(samples[parameter.Kind()]))

@@ -18,6 +18,10 @@ var translations = map[string]map[Language]string{
 		german: "Der Link ist 7 Tage gültig und funktioniert einmal.",
 		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة 7 أيام.",
 	},
+	"Your access as a guest ends at %s.": {
+		german: "Ihr Zugang als Gast endet am %s.",
+		arabic: "ينتهي وصولك بصفتك ضيفًا في %s.",
+	},
 	"A new password for the chat of %s": {
 		german: "Ein neues Passwort für den Chat von %s",
 		arabic: "كلمة مرور جديدة لدردشة %s",

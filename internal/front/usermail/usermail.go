@@ -61,10 +61,16 @@ type Sender struct {
 
 // SendInvitation sends a link with which a new user sets a password.
 func (s *Sender) SendInvitation(ctx context.Context, to Recipient, link string) error {
-	return s.invite(ctx, to,
+	paragraphs := []string{
 		to.say("You have an account in the chat of %s. Open this link to choose your password:", s.Organisation),
 		link,
-		to.say("The link works once, for 7 days."))
+		to.say("The link works once, for 7 days."),
+	}
+	if to.GuestUntil != 0 {
+		end := to.GuestUntil.UTC().Format("2006-01-02 15:04 UTC")
+		paragraphs = append(paragraphs, to.say("Your access as a guest ends at %s.", end))
+	}
+	return s.invite(ctx, to, paragraphs...)
 }
 
 // SendProviderInvitation sends a link that begins a single sign-on.

@@ -122,6 +122,8 @@ func (m *invitationMail) attempt(ctx context.Context) error {
 		return nil
 	}
 	to := usermail.To(m.owed.To, st.Preferences(user), usermail.Language(m.owed.Language))
+	account, _ := st.User(user)
+	to.GuestUntil = account.Info.GuestUntil
 	var err error
 	if m.owed.Provider {
 		err = v.Sender.SendProviderInvitation(ctx, to, v.Provider, tickets.ProviderLink(v.Sender.PageURL()))

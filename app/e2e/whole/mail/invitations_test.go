@@ -95,3 +95,21 @@ func TestInvitationsOutlastARateLimitAndTheLeader(t *testing.T) {
 		t.Errorf("the account shows %s", shown)
 	}
 }
+
+func TestAGuestsInvitationSaysWhenTheAccessEnds(t *testing.T) {
+	relay := adaptertest.NewMailbox(t)
+	pool := pooltest.New(t, pooltest.Options{Config: pooltest.Config{
+		"mail_servers": []map[string]any{{"name": "relay", "address": relay.Addr, "no_tls": true}},
+		"mail.server":  "relay", "mail.from": "chat@" + pooltest.Domain,
+	}})
+	pool.MustRun("category", "new", "Clients", "--guests")
+	pool.MustRun("room", "new", "Deal", "--category", "Clients")
+	pool.MustRun("user", "invite", "--guest", "--room", "Deal", "--until", "2199-06-30T12:00:00Z", "gina@client.test")
+	pool.MustRun("user", "invite", "ann@"+pooltest.Domain)
+	pooltest.Until(t, "both mails arrive", func() bool { return len(relay.Got()) == 2 })
+	for _, text := range relay.Got() {
+		if strings.Contains(text, "ends at 2199-06-30 12:00 UTC") != strings.Contains(text, "To: gina@") {
+			t.Errorf("only the guest's mail must have the end: %s", text)
+		}
+	}
+}

@@ -424,7 +424,9 @@ func directory() []Verb {
 			Option{Name: "member-of", Value: "PRINCIPALS"}.only("direct and indirect members of these groups "+
 				"(their names), units (their distinguished names) or domains (domain:NAME)"),
 			Option{Name: "policy", Value: "NAMES", Split: true}.only("users with these policies; \"\" for none"),
-			Option{Name: "guests", Kind: Flag, Help: "only guests; --guests=false: only the others"},
+			Option{Name: "guests", Kind: Flag, Help: "only guests; --guests=false: only the others",
+				Columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"},
+					{"PASSWORD", "password_set"}, {"UNTIL", "guest_until"}}},
 			Option{Name: "enabled", Kind: Flag,
 				Help: "only users who may use chat rooms; --enabled=false: only users who may not"}),
 			both(asObject), listSize),

@@ -37,8 +37,7 @@ func (r *replay) checkChangedAccount(v *event.UserChanged) error {
 	case !is:
 		return nil
 	case v.Info.Enabled && !old.Info.Enabled && v.Info.GuestUntil <= r.Env.At:
-		return refuse(RuleEnd, v.User, "the guest access of %s ended at %s; set a later date with --guest-until",
-			v.User.Address(), refusal.ToSecond(v.Info.GuestUntil))
+		return refuseEnded(r.now, v.User, "ended at "+refusal.ToSecond(v.Info.GuestUntil))
 	}
 	return checkAccount(r.now, v.User, &v.Info)
 }

@@ -5,6 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/internal/barriers"
+	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/state"
@@ -107,4 +108,33 @@ func (d Decider) refuseConnection(next *state.State, guest event.Principal, conn
 	}
 	return refuse(RuleBarrier, guest, text+"information barrier %q",
 		guest.Address(), next.WallsIn(connected)[0].Info.Name)
+}
+
+// CheckReturn refuses a change of a guest's account that seems to restore the access, but would not. Invitations and
+// imports do not come here, because they give rooms after the account.
+func (d Decider) CheckReturn(guest event.Principal, next *event.UserInfo) error {
+	if !d.State.IsGuest(guest) || next.GuestUntil == 0 {
+		return nil
+	}
+	old := &d.State.Dir.User(guest).Info
+	isOver, hasNewDate := next.GuestUntil <= d.Env.At, next.GuestUntil != old.GuestUntil
+	switch {
+	case next.Enabled && isOver && !hasNewDate: // the account may be enabled for a moment longer
+		return refuseEnded(d.State, guest, "ended at "+refusal.ToSecond(next.GuestUntil))
+	case old.Enabled:
+	case next.Enabled && !hasRoom(d.State, guest):
+		return refuseEnded(d.State, guest, "ended with the last room")
+	case !next.Enabled && hasNewDate && !isOver:
+		return refuseEnded(d.State, guest, "has ended, and a new date alone does not restore it")
+	}
+	return nil
+}
+
+// refuseEnded names the command that restores a guest's access.
+func refuseEnded(s *state.State, guest event.Principal, how string) error {
+	remedy := "invite the guest again: `parley user invite --guest --room ROOM --until DATE %[1]s`"
+	if hasRoom(s, guest) {
+		remedy = "set a later date and enable the account: `parley user set %[1]s --guest-until DATE --disabled=false`"
+	}
+	return refuse(RuleEnd, guest, "the guest access of %[1]s %[2]s; "+remedy, guest.Address(), how)
 }

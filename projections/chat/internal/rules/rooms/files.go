@@ -122,11 +122,21 @@ func (d Decider) mayUpload(room event.RoomID, size uint64) (*state.Room, error) 
 	case !d.Trusted && !d.State.Participates(room, d.By):
 		return nil, refusal.InRoom(room, refusal.CodeNotJoined, "cannot upload the file: %s is not in room %s; join it first", d.By, room)
 	case !cat.Info.FileUpload && !d.Trusted:
-		return nil, refusal.InRoom(room, refusal.CodeForbidden, "cannot upload the file: category %q of the room does not allow files; an administrator can change that", cat.Info.Name)
+		return nil, refusal.InRoom(room, refusal.CodeForbidden,
+			"cannot upload the file: %s of the room does not allow files; an administrator can change that",
+			d.categoryCalled(cat))
 	case size > limit<<10:
 		return nil, refusal.InRoom(room, refusal.CodeTooLarge, "cannot upload the file: it has %d bytes; the maximum is %d KB", size, limit)
 	}
 	return r, d.hasSpace(r, &ImportFile{Size: size})
+}
+
+// categoryCalled names a category in a refusal. Guests do not learn its name.
+func (d Decider) categoryCalled(cat *state.CategoryRow) string {
+	if d.State.IsGuest(d.By) {
+		return "the category"
+	}
+	return fmt.Sprintf("category %q", cat.Info.Name)
 }
 
 // hasSpace refuses a file that is larger than what the limits for the files of its room, its category and the pool leave.
@@ -140,7 +150,7 @@ func (d Decider) hasSpace(r *state.Room, file *ImportFile) error {
 	}{
 		{fmt.Sprintf("room %q", r.Info.Name), r.Info.FileQuota, file.RestoresRoomQuota,
 			func(o *state.Room) bool { return o.ID == r.ID }},
-		{fmt.Sprintf("category %q", cat.Info.Name), cat.Info.FileQuota, file.RestoresCategoryQuota,
+		{d.categoryCalled(cat), cat.Info.FileQuota, file.RestoresCategoryQuota,
 			func(o *state.Room) bool { return o.Info.Category == cat.ID }},
 		{"this pool", s.Limits().FileQuota, file.RestoresPoolQuota, func(*state.Room) bool { return true }},
 	} {
