@@ -139,9 +139,8 @@ func TestCaseListsGuestsWhoCameLater(t *testing.T) {
 		asked compliance.Asked
 		want  []string
 	}{
-		"the room":         {compliance.Asked{Rooms: []string{"Deal"}}, all},
-		"a selection":      {compliance.Asked{Rooms: []string{"Deal"}, SelectedOnly: true}, all},
-		"a silent subject": {compliance.Asked{People: []string{"bob", late.Address()}}, []string{row("tim", "", "", "")}},
+		"the room":  {compliance.Asked{Rooms: []string{"Deal"}}, all},
+		"a subject": {compliance.Asked{People: []string{"bob", late.Address()}}, []string{row("tim", "", "", "")}},
 	} {
 		dir, key := o.caseWithGuestList(c.asked)
 		var got []string

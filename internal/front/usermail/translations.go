@@ -18,9 +18,9 @@ var translations = map[string]map[Language]string{
 		german: "Der Link ist 7 Tage gültig und funktioniert einmal.",
 		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة 7 أيام.",
 	},
-	"Your access as a guest ends at %s.": {
-		german: "Ihr Zugang als Gast endet am %s.",
-		arabic: "ينتهي وصولك بصفتك ضيفًا في %s.",
+	"Your access as a guest ends at %s UTC.": {
+		german: "Ihr Zugang als Gast endet am %s UTC.",
+		arabic: "ينتهي وصولك بصفتك ضيفًا في %s بالتوقيت العالمي المنسق.",
 	},
 	"A new password for the chat of %s": {
 		german: "Ein neues Passwort für den Chat von %s",

@@ -67,8 +67,8 @@ func (s *Sender) SendInvitation(ctx context.Context, to Recipient, link string) 
 		to.say("The link works once, for 7 days."),
 	}
 	if to.GuestUntil != 0 {
-		end := to.GuestUntil.UTC().Format("2006-01-02 15:04 UTC")
-		paragraphs = append(paragraphs, to.say("Your access as a guest ends at %s.", end))
+		end := to.GuestUntil.UTC().Format("2006-01-02 15:04")
+		paragraphs = append(paragraphs, to.say("Your access as a guest ends at %s UTC.", end))
 	}
 	return s.invite(ctx, to, paragraphs...)
 }
