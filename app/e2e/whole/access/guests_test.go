@@ -348,7 +348,7 @@ func TestStaffSeeGuestsAndTheirEnd(t *testing.T) {
 		}
 	}
 	phone := g.pool.Softphone(g.pool.Nodes[0], siptest.Options{User: "host", Password: pooltest.Password},
-		regexp.MustCompile("the client writes|read this room"))
+		regexp.MustCompile("the client writes|^.*read this room")) // the answer to "join" has that in a later line
 	phone.Type(pooltest.RoomAddress(g.deal), "join")
 	expect("the room", g.host.Must("POST /rooms/%s/enter", g.deal).Text, `"guests":["client.test"]`)
 	g.guest.Must(`POST /rooms/%s/posts {"key":"1","text":"the client writes"}`, g.deal)
