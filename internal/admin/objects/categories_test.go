@@ -11,6 +11,11 @@ import (
 // Every switch of a category can be set on and off, and is shown. A new one fails here until apply and showCategory have it.
 func TestSwitchesOfCategories(t *testing.T) {
 	s := chat.NewState()
+	formed := event.Envelope{Offset: 1}
+	formed.Event = &event.PoolFormed{Domain: "contoso.test", Format: event.Format07}
+	if err := s.Fold(formed, nil); err != nil {
+		t.Fatal(err)
+	}
 	change := reflect.TypeFor[CategoryChange]()
 	for i := range change.NumField() {
 		f := change.Field(i)

@@ -54,7 +54,7 @@ func CategoryInfo(c *Category, i event.CategoryInfo, ids *IDs) event.CategoryInf
 	objects.Set(&i.KeepDays, c.KeepDays)
 	objects.Set(&i.FileQuota, c.FileQuota)
 	objects.Set(&i.Direct, c.Direct)
-	i.Guests = i.Guests || c.Guests
+	i.Guests = i.Guests || c.Guests // a file from before 0.7 must not end the access of guests
 	if c.Corrections != nil {
 		i.NoCorrections = !*c.Corrections
 	}

@@ -34,7 +34,9 @@ func TestPropertiesOfCategories(t *testing.T) {
 	for _, c := range []struct{ file, pool event.CategoryInfo }{{all, none}, {none, all}} {
 		row := CategoryRow(chat.Category{Info: c.file})
 		ids := NewIDs()
-		if got := CategoryInfo(&row, c.pool, &ids); string(wire.Marshal(&got)) != string(wire.Marshal(&c.file)) {
+		want := c.file
+		want.Guests = true // a guest category stays one
+		if got := CategoryInfo(&row, c.pool, &ids); string(wire.Marshal(&got)) != string(wire.Marshal(&want)) {
 			t.Errorf("%+v is exported and imported as %+v", c.file, got)
 		}
 	}

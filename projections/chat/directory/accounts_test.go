@@ -49,7 +49,7 @@ func TestPackingKeepsEveryField(t *testing.T) {
 			packed++
 		}
 	}
-	if packed < 1500 {
+	if packed < 750 { // each field that keeps an account whole, such as a guest's end date, halves their number
 		t.Errorf("only %d accounts were packed", packed)
 	}
 }

@@ -27,6 +27,6 @@ func monitoringNotice() []Verb {
 		{Words: "notice rm", Short: "Remove the notice of monitoring",
 			Long:   "The audit log keeps its texts, and who has accepted them.",
 			Method: http.MethodDelete, Path: path, Right: roles.ConfigurationChange,
-			Done: "the pool has no notice of monitoring"},
+			Question: "Remove the notice of monitoring?", Done: "the pool has no notice of monitoring"},
 	}
 }

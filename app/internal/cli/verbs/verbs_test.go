@@ -219,8 +219,10 @@ func TestVerbsAreTheAPI(t *testing.T) {
 				if u.fields[name+"_file"] { // the command line sends the same as a file
 					continue
 				}
-				// A new object has no revision and no new address, and an object with an identity keeps it.
-				if !u.fields[name] && (name != "revision" && name != "address" || method != "post") && (name != "identity" && name != "user" || method != "patch") {
+				// A new object has no revision and no new address, and only an invitation makes a guest. An object with
+				// an identity keeps it.
+				unused := map[string][]string{"post": {"revision", "address", "guest_until"}, "patch": {"identity", "user"}}
+				if !u.fields[name] && !slices.Contains(unused[method], name) {
 					t.Errorf("%s: no verb gives the field %s", route, name)
 				}
 			}
