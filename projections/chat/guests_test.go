@@ -155,7 +155,8 @@ func TestWhatAGuestCannotBeGiven(t *testing.T) {
 	for _, door := range []event.Door{event.DoorSIP, event.DoorBot, event.DoorProvider} {
 		f.refusedSaying(asGuest(gina), f.signIn(door), "is a guest")
 	}
-	f.refusedSaying(asGuest(gina), &CreateRoom{Info: event.RoomInfo{Name: "Desk", Category: f.clients}}, "guests cannot")
+	f.refusedSaying(asGuest(gina), &CreateRoom{Info: event.RoomInfo{Name: "Desk", Category: f.clients}},
+		"guests cannot")
 	f.refusedSaying(asGuest(gina), join(f.desk), "there is no room")
 }
 
@@ -209,7 +210,9 @@ func TestAGuestEndsWithTheLastRoom(t *testing.T) {
 			info.Category = f.cat
 			f.must(admin, &ChangeRoom{ID: f.deal, Info: info})
 		},
-		"category": func(f *firm) { f.must(admin, f.edit(f.clients, func(i *event.CategoryInfo) { i.Guests = false })) },
+		"category": func(f *firm) {
+			f.must(admin, f.edit(f.clients, func(i *event.CategoryInfo) { i.Guests = false }))
+		},
 	} {
 		f := newFirm(t)
 		talk := f.must(asGuest(gina), &OpenDirect{With: []event.Principal{user("cat")}}).Result.Room

@@ -92,8 +92,8 @@ func block(st *chat.State, r *chat.Room) xccos.ChanIB {
 	}
 	cat, _ := st.Category(r.Info.Category)
 	addIn, _ := st.AddIn(event.AddInID(r.Info.AddIn))
-	return xccos.ChanIB{URI: chat.RoomURI(st.Domain(), r.ID), Name: r.Info.Name, Description: display.Description(st, r),
-		Parent: categoryURI(st.Domain(), r.Info.Category), Behavior: behavior,
+	return xccos.ChanIB{URI: chat.RoomURI(st.Domain(), r.ID), Name: r.Info.Name,
+		Description: display.Description(st, r), Parent: categoryURI(st.Domain(), r.Info.Category), Behavior: behavior,
 		AddIn: r.Info.AddIn, AddInName: addIn.Info.Name, AddInURL: addIn.Info.URL,
 		Info: []xccos.Prop{{ID: xccos.InfoUsers, Value: strconv.Itoa(r.Participants)},
 			{ID: xccos.InfoVisibility, Value: visibility}, {ID: xccos.InfoVisibilityMiss, Value: visibility}},

@@ -163,7 +163,8 @@ func TestRefusedMailboxShowsUntilItWorksOrChanges(t *testing.T) {
 		func() { want[any](f.fixture, 200, "PATCH", "/users/gone", `{"email":"here@contoso.test"}`) },
 	} {
 		f.answer = refusing
-		if f.invite("", "gone@contoso.test"); refusal() != "550 no such user" || f.leader.Sender.Job().Problem() != nil {
+		f.invite("", "gone@contoso.test")
+		if refusal() != "550 no such user" || f.leader.Sender.Job().Problem() != nil {
 			t.Errorf("the account shows %q; health: %v", refusal(), f.leader.Sender.Job().Problem())
 		}
 		if cure(); refusal() != "" {

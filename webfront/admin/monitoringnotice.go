@@ -58,7 +58,8 @@ func (a *API) setMonitoringNotice(
 		return err
 	}
 	if userinput.Trim(text) == "" {
-		return chat.Refuse(chat.CodeInvalid, "the notice is empty; to remove it, use `parley notice rm`").InField("text")
+		return chat.Refuse(chat.CodeInvalid, "the notice is empty; to remove it, use `parley notice rm`").
+			InField("text")
 	}
 	return a.submitMonitoringNotice(w, r, o, text)
 }
@@ -76,7 +77,8 @@ func noticeText(c *adminapi.MonitoringNoticeChange) (string, error) {
 	}
 	text, err := userinput.Text(file, c.Encoding)
 	if fault, ok := errors.AsType[*userinput.Fault](err); ok && fault.CodePage {
-		err = fmt.Errorf("%w; save it as plain text in UTF-8, or name its code page, as in --encoding windows-1252", err)
+		err = fmt.Errorf("%w; save it as plain text in UTF-8, or name its code page, as in --encoding windows-1252",
+			err)
 	}
 	if err != nil {
 		return "", chat.Refuse(chat.CodeInvalid, "cannot read the notice: %v", err).InField("file")
@@ -93,7 +95,8 @@ func (a *API) removeMonitoringNotice(w http.ResponseWriter, r *http.Request) err
 }
 
 func (a *API) submitMonitoringNotice(w http.ResponseWriter, r *http.Request, o chat.Origin, text string) error {
-	if err := a.Pool.State().CheckFormat(&event.MonitoringNoticeSet{}); err != nil { // an older leader lacks the command
+	// An older leader lacks the command.
+	if err := a.Pool.State().CheckFormat(&event.MonitoringNoticeSet{}); err != nil {
 		return err
 	}
 	return a.core.Submit(w, r, o, &chatcmd.SetMonitoringNotice{Text: text}, func(chat.Outcome) error {

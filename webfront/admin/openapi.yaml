@@ -3315,7 +3315,7 @@ components:
             type: string
           type: array
         guest:
-          description: the people are guests, who know only their rooms and the people in them
+          description: the people are guests, who know only their rooms and who is in them
           type: boolean
         list:
           description: mail addresses with optional names, as from a mail program or a spreadsheet

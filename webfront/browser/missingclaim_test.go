@@ -17,7 +17,8 @@ import (
 
 // After max_age=0, Entra ID issues an ID token that expires in the second of its issue.
 func TestTokensCountForTwoMoreMinutes(t *testing.T) {
-	for late, counts := range map[time.Duration]bool{time.Second: true, 80 * time.Second: true, 3 * time.Minute: false} {
+	countsWhenLate := map[time.Duration]bool{time.Second: true, 80 * time.Second: true, 3 * time.Minute: false}
+	for late, counts := range countsWhenLate {
 		h := newGroupsHouse(t)
 		expiry := time.Now().Add(-late).Unix()
 		h.idp.Next("7", "alice@"+admintest.Domain, "exp", expiry, "auth_time", time.Now().Unix(), "groups", "a")

@@ -41,7 +41,8 @@ type shownNotice struct {
 func (c *call) showNotice() error {
 	st := c.front.cfg.Pool.State()
 	notice, exists := st.MonitoringNotice()
-	shown := shownNotice{Text: notice.Text, Version: notice.Version, Accepted: exists && !st.MustAcceptNotice(c.in.User)}
+	accepted := exists && !st.MustAcceptNotice(c.in.User)
+	shown := shownNotice{Text: notice.Text, Version: notice.Version, Accepted: accepted}
 	return answer.JSON(c.w, http.StatusOK, shown)
 }
 

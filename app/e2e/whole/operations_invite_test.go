@@ -16,7 +16,8 @@ const (
 
 // staffLists have a colleague and a leaver, with NAME for the start of their addresses.
 var staffLists = []string{
-	"username,email,status,fullname,displayname\na,NAMEa@DOMAIN,Member,Ann Lee,a\nb,NAMEb@DOMAIN,Deactivated,Bo Old,b\n",
+	"username,email,status,fullname,displayname\n" +
+		"a,NAMEa@DOMAIN,Member,Ann Lee,a\nb,NAMEb@DOMAIN,Deactivated,Bo Old,b\n",
 	"First Name [Required],Email Address [Required],Status [READ ONLY]\n" +
 		"Ann,NAMEa@DOMAIN,Active\nBo,NAMEb@DOMAIN,Suspended\n",
 	"Block credential;Display name;User principal name\nFalse;Ann Lee;NAMEa@DOMAIN\nTrue;Bo Old;NAMEb@DOMAIN\n",

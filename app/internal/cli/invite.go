@@ -61,8 +61,8 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&u.file, "file", "", "read the list from a text or CSV `FILE`; - is standard input")
 	flags.StringVar(&u.encoding, "encoding", "", encodingHelp)
-	flags.BoolVar(&u.body.WithoutPassword, "without-password", false, "invite everybody who cannot sign in yet and has "+
-		"no invitation, as after an import, but no bots, guests or accounts with roles")
+	flags.BoolVar(&u.body.WithoutPassword, "without-password", false, "invite everybody who cannot sign in yet and "+
+		"has no invitation, as after an import, but no bots, guests or accounts with roles")
 	flags.BoolVar(&u.body.Guest, "guest", false, "invite guests, who know only their rooms and the people in them")
 	flags.StringArrayVar(&u.body.Rooms, "room", nil, "for guests: a `ROOM` of a guest category; can be repeated")
 	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` when their access ends, or its last day (UTC)")

@@ -10,7 +10,7 @@ type Invite struct {
 
 	WithoutPassword bool `json:"without_password,omitempty" doc:"instead of a list: the people who cannot sign in yet"`
 
-	Guest bool     `json:"guest,omitempty" doc:"the people are guests, who know only their rooms and the people in them"`
+	Guest bool     `json:"guest,omitempty" doc:"the people are guests, who know only their rooms and who is in them"`
 	Rooms []string `json:"rooms,omitempty" doc:"for guests: names or GUIDs of rooms in guest categories"`
 	Until string   `json:"until,omitempty" doc:"for guests: the time at which their access ends"`
 }
@@ -43,7 +43,7 @@ const (
 // Invitee is a person in a list, or a bad line.
 type Invitee struct {
 	Line    int    `json:"line" doc:"0: there is no list"`
-	Status  string `json:"status" doc:"new, again, queued, skipped, exists, repeated, disabled, renamed, ambiguous, bad or failed"`
+	Status  string `json:"status" doc:"new, again, queued, skipped, exists, repeated, disabled, renamed, ambiguous, bad or failed"` //nolint:lll // a tag cannot be split
 	Text    string `json:"text,omitempty" doc:"the start of a line that has no address"`
 	Address string `json:"address,omitempty" doc:"in the list"`
 	Name    string `json:"name,omitempty"`

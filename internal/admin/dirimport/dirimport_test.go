@@ -107,7 +107,8 @@ Adams",yes,,,Traders; Desk,,`+"\n"+
 		`group,,x,,,,,,,,secret`+"\n"+
 		`,"bob@contoso.test,"x,,,,,,,`+"\n"+
 		`,dave@contoso.test,,,,,,,,,`, Options{Secret: secret}), `
-2 user Address=Alice@contoso.test Name=Adams, Alice Unit=OU=London,OU=Europe DisplayName=Alice Adams Enabled=true MemberOf=[Traders Desk]
+2 user Address=Alice@contoso.test Name=Adams, Alice Unit=OU=London,OU=Europe `+
+		`DisplayName=Alice Adams Enabled=true MemberOf=[Traders Desk]
 4 group ID=aaaaaaaa-0000-4000-8000-000000000001 Name=Traders Unit=OU=Europe DisplayName= Members=[alice@contoso.test CN=a\;b,OU=x]
 5 ou Name=Europe Unit= DisplayName=
 6 bad: enabled: "perhaps" is neither true nor false

@@ -116,7 +116,8 @@ olga,olga@x.test,Deactivated,0,0,0,U02,Olga Old,olga,
 gus,gus@client.test,Single-Channel Guest,0,0,0,U03,Gus Guest,,
 jira,botuser-T1-B1@slack-bots.com,Bot,0,0,0,U04,Jira,,
 `,
-	"Google": `First Name [Required],Last Name [Required],Email Address [Required],Password [Required],Status [READ ONLY]
+	"Google": `First Name [Required],Last Name [Required],Email Address [Required],Password [Required],` +
+		`Status [READ ONLY]
 Ann,Lee,ann@x.test,****,Active
 Olga,Old,olga@x.test,****,Suspended
 `,

@@ -105,7 +105,8 @@ func (t *table) check() error {
 	kind := cmp.Or(t.in.o.Kind, bulk.KindUser)
 	want := ""
 	switch {
-	case known(colAttribute+"dn", "kind"), slices.ContainsFunc(t.in.o.AddressFrom, func(name string) bool { return t.head.named(name) >= 0 }):
+	case known(colAttribute+"dn", "kind"),
+		slices.ContainsFunc(t.in.o.AddressFrom, func(name string) bool { return t.head.named(name) >= 0 }):
 	case kind == bulk.KindUser && !known("address", colProxy, "email", colLogin):
 		want = "address"
 	case kind != bulk.KindUser && !known("name", "display_name", "id"):

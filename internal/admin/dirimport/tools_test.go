@@ -99,7 +99,8 @@ Bob,bob@contoso.test,Secret-2,Yes,,
 4 user Address=bob@contoso.test DisplayName=Bob GivenName= Surname= Enabled=false secret`},
 		"Microsoft 365": {text: `Block credential,Display name,First name,Last name,Object Id,Proxy addresses,User principal name
 False,Anna Müller,Anna,Müller,11111111-2222-4333-8444-555555555555,SMTP:a@contoso.test+sip:anna@contoso.test,a@contoso.test
-`, want: `2 user Address=sip:anna@contoso.test ID=11111111-2222-4333-8444-555555555555 DisplayName=Anna Müller Email=a@contoso.test GivenName=Anna Surname=Müller Enabled=true`},
+`, want: `2 user Address=sip:anna@contoso.test ID=11111111-2222-4333-8444-555555555555 ` +
+			`DisplayName=Anna Müller Email=a@contoso.test GivenName=Anna Surname=Müller Enabled=true`},
 		"Google": {text: `First Name [Required],Last Name [Required],Email Address [Required],Password [Required],Password Hash Function [UPLOAD ONLY],Org Unit Path [Required],Status [READ ONLY]
 Anna,Müller,anna@contoso.test,****,,/Sales/Europe,Active
 Bob,Baker,bob@contoso.test,****,,/,Suspended

@@ -105,8 +105,8 @@ func showCategory(v View, c chat.Category) Category {
 		AllowedMembers: v.list(c.Info.Allowed), DeniedMembers: v.list(c.Info.Denied), Creators: v.list(c.Info.Creators),
 		Invitations: c.Info.Invitations, FileUpload: c.Info.FileUpload, ChatHistory: c.Info.ChatHistory, Corrections: !c.Info.NoCorrections,
 		RetentionDays: c.Info.RetentionDays, ArchiveLag: time.Duration(c.Info.ArchiveLag).String(), ArchiveFeeds: append([]string{}, c.Info.ArchiveFeeds...), Silenced: v.State.Silence(c.ID, v.Now),
-		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision, Direct: c.Info.Direct, KeepDays: c.Info.KeepDays,
-		Guests: c.Info.Guests}
+		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision,
+		Direct: c.Info.Direct, KeepDays: c.Info.KeepDays, Guests: c.Info.Guests}
 }
 
 // FindCategory finds a category by GUID or name. It also accepts Microsoft's form POOL\NAME.

@@ -132,10 +132,9 @@ func showRoom(v View, r chat.Room) Room {
 		MessageCount: r.MessageCount(),
 		FileQuota:    ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
-		ForGuests: s.IsGuestRoom(r.ID),
-		Revision:  r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
-		ReadOnly: r.Info.ReadOnly,
-		Walls:    wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),
+		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
+		ReadOnly: r.Info.ReadOnly, ForGuests: s.IsGuestRoom(r.ID),
+		Walls: wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),
 	}
 	if c, ok := s.Category(r.Info.Category); ok {
 		out.Category = c.Info.Name

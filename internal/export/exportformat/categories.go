@@ -41,8 +41,8 @@ func WithoutGuestGroup(info event.CategoryInfo) event.CategoryInfo {
 func CategoryRow(c chat.Category) Category {
 	i, corrections := WithoutGuestGroup(c.Info), !c.Info.NoCorrections
 	return Category{RowCategory, c.ID, i.Name, i.Description, Ordered(i.Allowed), Ordered(i.Denied), Ordered(i.Creators),
-		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections, &i.Direct, &i.KeepDays,
-		i.Guests}
+		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections, &i.Direct,
+		&i.KeepDays, i.Guests}
 }
 
 // CategoryInfo returns the properties of the category for this pool. The pool keeps those that the file does not have,

@@ -24,8 +24,8 @@ var notTyped = map[string]string{
 	"pictures": "*.JPEG",
 	"a waiting command, whose texts get their own events": "ApprovalAsked.Plan",
 	"fixed words": `PoolFormed.Format FormatRaised.Format FormatRaised.Oldest FeedCut.Format AdminRead.What
-		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme InvitationOwed.Language
-		PreferencesSet.Collapsed TopicFeedSeen.TopicFeed HoldExported.Format
+		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme
+		InvitationOwed.Language PreferencesSet.Collapsed TopicFeedSeen.TopicFeed HoldExported.Format
 		PreferencesSet.Theme PreferencesSet.*Language PreferencesSet.QuietHours.* ApprovalAsked.Right
 		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written`,
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner

@@ -118,7 +118,8 @@ func (m *invitationMail) attempt(ctx context.Context) error {
 	v, user := m.inviter, m.owed.User
 	st := v.State()
 	present, _ := st.OwedInvitation(user)
-	if present != m.owed || !v.Leads() || v.Sender.Check() != nil || v.obstacle(st, &m.owed, v.Now()) != "" {
+	canSend := v.Leads() && v.Sender.Check() == nil // otherwise the job reports why the invitation waits
+	if present != m.owed || !canSend || v.obstacle(st, &m.owed, v.Now()) != "" {
 		return nil
 	}
 	to := usermail.To(m.owed.To, st.Preferences(user), usermail.Language(m.owed.Language))

@@ -50,7 +50,8 @@ var (
 )
 
 // Who describes what a list of principals accepts.
-const Who = "addresses, names of users and groups, distinguished names of groups and units, domain:NAME, or \"*\" for everyone"
+const Who = "addresses, names of users and groups, distinguished names of groups and units, " +
+	"domain:NAME, or \"*\" for everyone"
 
 const (
 	principals = "ADDRESSES"
@@ -398,7 +399,8 @@ func directory() []Verb {
 	unit := func(what string) Option {
 		return Option{Name: "unit", Value: "DN", Help: "put the " + what + " into this organisational unit; \"\" for none"}
 	}
-	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "address, a name in the pool's domain, or id", path: "/users", nameKey: "user", nameFlag: "identity",
+	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "address, a name in the pool's domain, or id",
+		path: "/users", nameKey: "user", nameFlag: "identity",
 		read: roles.UserRead, create: roles.UserChange,
 		makes: "Make an account", shows: "Show an account, or all that match the filters", alters: "Change an account", drops: "Remove an account with its sessions and roles", question: "Remove user %s, with all roles?",
 		long: map[string]string{"set": "A password, even the same one again, ends all sign-ins, " +

@@ -221,7 +221,9 @@ func TestVerbsAreTheAPI(t *testing.T) {
 				}
 				// A new object has no revision and no new address, and only an invitation makes a guest. An object with
 				// an identity keeps it.
-				unused := map[string][]string{"post": {"revision", "address", "guest_until"}, "patch": {"identity", "user"}}
+				unused := map[string][]string{
+					"post": {"revision", "address", "guest_until"}, "patch": {"identity", "user"},
+				}
 				if !u.fields[name] && !slices.Contains(unused[method], name) {
 					t.Errorf("%s: no verb gives the field %s", route, name)
 				}

@@ -44,7 +44,8 @@ func (d Decider) checkPasswordLink(c *IssuePasswordLink) error {
 		return refusal.Refuse(refusal.CodeConflict,
 			"cannot make a link: %s belongs to a bot", c.User.Address()).About(c.User)
 	case !d.State.IsEnabled(u):
-		return refusal.Refuse(refusal.CodeConflict, "cannot make a link: %s may not use persistent chat; enable the account, or grant a policy that allows it", c.User).Breaks("R15", c.User)
+		return refusal.Refuse(refusal.CodeConflict, "cannot make a link: %s may not use persistent chat; "+
+			"enable the account, or grant a policy that allows it", c.User).Breaks("R15", c.User)
 	case !valid || len(c.SHA256) != sha256.Size || c.Expires == 0 || d.State.FindSignIn(c.User, c.SignIn) != nil:
 		return refusal.Refuse(refusal.CodeInvalid, "internal error: the link lacks a new id, its hash or its end")
 	}

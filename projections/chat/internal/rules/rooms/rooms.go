@@ -263,7 +263,8 @@ func (d Decider) checkHistoryWarning(c *ChangeRoom) error {
 	}
 	for _, a := range c.Access {
 		if a.Role&^d.State.Role(c.ID, a.Principal)&event.RoleMember != 0 && d.State.IsGuest(a.Principal) {
-			const text = "%s is a guest, and could read all earlier messages of the room; confirm that in the web client"
+			const text = "%s is a guest, and could read all earlier messages of the room; " +
+				"confirm that in the web client"
 			return refusal.InRoom(c.ID, refusal.CodeConflict, text, a.Principal.Address()).
 				Breaks(RuleGuestHistory, a.Principal)
 		}
