@@ -109,8 +109,15 @@ adapt_dump_to_domain() {
   sed -i 's/contoso\.test/example.com/g' dump/*.csv
 }
 
+# accept_notice USER accepts the notice of monitoring, which an earlier guide has set.
+accept_notice() {
+  in_browser "$1" me/notice --request PUT --json "$(in_browser "$1" me/notice | jq '{version}')"
+}
+
 write_example_messages() {
   sign_in_alice_and_bob
+  accept_notice alice
+  accept_notice bob
   post alice 'Project Oak' 'The offer for Fabrikam is 42 a share.'
   in_browser bob "$(room_path 'Project Oak')/history"
   post bob Markets 'Any view on Fabrikam?'
