@@ -81,7 +81,8 @@ func TestRemovalOpensNoWindow(t *testing.T) {
 	phone.expect(addressOf("bob"), "[Removed by an administrator: 1 message]")
 	s.must(s.removal(group, 3))
 	phone.early = append(phone.early, phone.next("MESSAGE"))
-	if line := phone.early[0].String(); strings.Contains(strings.ToLower(line), "bob") {
+	// The random branch and tag of a request are in capitals, and can contain "BOB".
+	if line := phone.early[0].String(); strings.Contains(line, "bob") || strings.Contains(line, "Bob") {
 		t.Errorf("the author is named in %s", line)
 	}
 	phone.expect(groupAddress, "[Removed by an administrator: 1 message]")

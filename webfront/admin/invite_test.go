@@ -33,7 +33,19 @@ type inviter struct {
 	mails  sync.Map     // the last one, by recipient
 	count  atomic.Int64 // of the mails that the server has taken
 	// answer, if set, returns the server's answer to a mail.
-	answer func(to string) error
+	answer  func(to string) error
+	hasPlan atomic.Bool // the present request has taken the state on which it plans
+}
+
+// plannedPool tells when a request has begun its plan.
+type plannedPool struct {
+	*admintest.Pool
+	hasPlan *atomic.Bool
+}
+
+func (p plannedPool) Scratch() *chat.State {
+	defer p.hasPlan.Store(true)
+	return p.Pool.Scratch()
 }
 
 // mailNode has what a node needs to send invitations.
@@ -50,6 +62,7 @@ func inviterOf(t *testing.T, pool *admintest.Pool, sso *provider.Provider) *invi
 	f := &inviter{sso: sso}
 	f.fixture = fixtureOf(t, pool, func(o *admin.Options) {
 		f.leader = f.newNode(pool)
+		o.Pool = plannedPool{pool, &f.hasPlan}
 		o.SingleSignOn, o.Mail, o.PageURL = sso, f.leader.Sender, f.leader.Sender.PageURL
 	})
 	return f
@@ -92,7 +105,8 @@ func (f *inviter) invite(query, list string, domains ...string) adminapi.Invitat
 	return f.request(query, adminapi.Invite{List: list, Domains: domains})
 }
 
-// request runs the leader's jobs until it has the answer.
+// request runs the leader's jobs from the request's plan until its answer. So the plan finds the queue as the test has
+// left it.
 func (f *inviter) request(query string, in adminapi.Invite) adminapi.Invitations {
 	f.t.Helper()
 	body, err := json.Marshal(in)
@@ -103,9 +117,12 @@ func (f *inviter) request(query string, in adminapi.Invite) adminapi.Invitations
 	var jobs sync.WaitGroup
 	defer jobs.Wait()
 	defer stop()
+	f.hasPlan.Store(false)
 	jobs.Go(func() {
 		for wait.Sleep(answered, 10*time.Millisecond) == nil {
-			f.leader.work(f.t)
+			if f.hasPlan.Load() {
+				f.leader.work(f.t)
+			}
 		}
 	})
 	return want[adminapi.Invitations](f.fixture, 200, "POST", "/invitations"+query, string(body))
