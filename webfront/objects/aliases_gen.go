@@ -166,8 +166,9 @@ const KeySigns = objects.KeySigns
 
 // ListChange changes a list like Microsoft's list parameters: Set replaces it, Add and Remove change it.
 //
-// A list of principals accepts addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
-// "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*" for everyone.
+// A list of principals accepts addresses, names of users of the pool's domain and of groups, "group:NAME",
+// "group:GUID", "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*"
+// for everyone.
 type ListChange = objects.ListChange
 
 // Lower returns the form in which words are compared.
