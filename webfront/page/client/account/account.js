@@ -4,7 +4,7 @@ import { ask } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { dialog, toast } from "../base/parts.js";
-import { confirmDiscard } from "../base/confirmdiscard.js";
+import { choices, form, prefer, why } from "./forms.js";
 import { confirmStopping } from "../signin/confirmsignout.js";
 import { locales, say } from "../languages/words.js";
 
@@ -13,51 +13,6 @@ import { locales, say } from "../languages/words.js";
  * @typedef {{id: string, door: string, since: string, address?: string, client?: string, room?: string,
  *   current?: boolean, stops?: string[]}} SignIn
  */
-
-/** @param {unknown} e */
-const why = (e) => (e instanceof Error ? e.message : String(e));
-
-/**
- * form opens a dialog that closes when save has succeeded, and otherwise says why.
- * @param {string} title @param {import("../base/dom.js").Child[]} body @param {() => Promise<unknown>} save
- * @param {string} [submit] the name of the button
- */
-export function form(title, body, save, submit = say("Save")) {
-  const said = el("p", { role: "alert", class: "said" });
-  let busy = false;
-  const onsubmit = async () => {
-    if (!busy) {
-      busy = true;
-      fill(said);
-      await save().then(
-        () => view.close(),
-        (e) => fill(said, why(e)),
-      );
-      busy = false;
-      said.scrollIntoView({ block: "nearest" });
-    }
-  };
-  const buttons = [button(say("Cancel"), () => view.close()), el("button", { type: "submit", class: "main" }, submit)];
-  const view = dialog(title, [...body, said], buttons, { onsubmit });
-  confirmDiscard(view);
-}
-
-/** @param {string} legend @param {string} name @param {Record<string, string>} labels by value @param {string} chosen */
-export function choices(legend, name, labels, chosen) {
-  const lines = Object.entries(labels).map(([value, label]) =>
-    el("label", { class: "check" }, el("input", { type: "radio", name, value, checked: value === chosen }), " ", label),
-  );
-  const view = el("fieldset", {}, el("legend", {}, legend), ...lines);
-  return { view, value: () => [...view.querySelectorAll("input")].find((i) => i.checked)?.value ?? chosen };
-}
-
-/**
- * @param {import("../shell/state.js").State} state
- * @param {import("../server/api.js").Preferences & {collapse?: string, expand?: string}} change
- */
-export async function prefer(state, change) {
-  state.me = await ask("PATCH", "/me/preferences", change);
-}
 
 /**
  * wear gives the page the user's theme and density. The browser keeps theme and language for the next sign-in.

@@ -2,7 +2,7 @@
 
 import { ask } from "../server/api.js";
 import { sendForm } from "../server/contentpolicy.js";
-import { form } from "./account.js";
+import { form } from "./forms.js";
 import { button, el, fill } from "../base/dom.js";
 import { initials, renewPictures } from "../base/parts.js";
 import { nameField } from "../signin/ownname.js";

@@ -1,7 +1,7 @@
 // Reporting a message to the compliance officers.
 
 import { markedName } from "../people/partners.js";
-import { choices, form } from "../account/account.js";
+import { choices, form } from "../account/forms.js";
 import { ask } from "../server/api.js";
 import { button, el } from "../base/dom.js";
 import { dialog, toast } from "../base/parts.js";

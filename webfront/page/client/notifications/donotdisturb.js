@@ -1,6 +1,6 @@
 // The form for do not disturb and quiet hours.
 
-import { choices, form, prefer } from "../account/account.js";
+import { choices, form, prefer } from "../account/forms.js";
 import { el } from "../base/dom.js";
 import { locales, say } from "../languages/words.js";
 

@@ -7,7 +7,7 @@ import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
 import { isRead } from "../reading/unread.js";
 import { say } from "../languages/words.js";
-import { topicFeedName } from "../topicfeeds/topicfeeds.js";
+import { topicFeedName } from "../topicfeeds/naming.js";
 import { userIsWatching } from "../reading/watching.js";
 
 /** @typedef {import("../server/api.js").Message} Message @typedef {import("../server/api.js").Told} Told */

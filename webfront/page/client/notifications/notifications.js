@@ -1,6 +1,6 @@
 // The forms in which users choose what they are told of.
 
-import { choices, form, prefer } from "../account/account.js";
+import { choices, form, prefer } from "../account/forms.js";
 import { permission } from "./device.js";
 import { button, el } from "../base/dom.js";
 import { icon } from "../base/icons.js";

@@ -1,6 +1,6 @@
 // One section of the side bar: a heading that collapses it, and the lines of its rooms.
 
-import { prefer } from "../account/account.js";
+import { prefer } from "../account/forms.js";
 import { el, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { toast } from "../base/parts.js";

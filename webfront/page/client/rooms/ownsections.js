@@ -1,6 +1,6 @@
 // The menus and the form with which users arrange their own sections of the side bar. It is loaded on demand.
 
-import { form } from "../account/account.js";
+import { form } from "../account/forms.js";
 import { ask } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
 import { failed } from "../reading/marks.js";

@@ -1,6 +1,6 @@
 // The forms and the menu with which the user creates, changes and deletes topic feeds.
 
-import { form, prefer } from "../account/account.js";
+import { form, prefer } from "../account/forms.js";
 import { el, fill } from "../base/dom.js";
 import { sure, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
@@ -8,7 +8,7 @@ import { myWordsField } from "../notifications/notifications.js";
 import { filterBar, parse, written } from "../search/filters.js";
 import { refused } from "../search/search.js";
 import { ask, newKey, Refusal } from "../server/api.js";
-import { topicFeedAddress, topicFeedName } from "./topicfeeds.js";
+import { topicFeedAddress, topicFeedName } from "./naming.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat @typedef {import("../server/api.js").TopicFeed} TopicFeed */
 

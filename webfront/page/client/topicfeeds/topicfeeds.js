@@ -5,16 +5,11 @@ import { icon } from "../base/icons.js";
 import { empty, iconButton, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
 import { count as countBadge, ListSection } from "../rooms/listsection.js";
+import { topicFeedAddress, topicFeedName } from "./naming.js";
 
 /** @typedef {import("../server/api.js").TopicFeed} TopicFeed */
 
 const halfLine = 8; // letters that fit beside a count, where two topic feeds share a line
-
-/** @param {string} id */
-export const topicFeedAddress = (id) => "#/topicfeed/" + id;
-
-/** @param {TopicFeed} feed */
-export const topicFeedName = (feed) => feed.name || (feed.id === "words" ? say("My words") : say("High importance"));
 
 /** @param {number} n */
 const countText = (n) => (n > 0 ? say("New matches: {0}", n > 99 ? "99+" : n) : "");

@@ -16,7 +16,7 @@ import { MatchLoader } from "./matchloader.js";
 import { MatchScroller } from "./matchscroller.js";
 import { SeenMarker } from "./seenmarker.js";
 import { editMyWords, topicFeedItems } from "./topicfeedforms.js";
-import { topicFeedAddress } from "./topicfeeds.js";
+import { topicFeedAddress } from "./naming.js";
 
 /** @typedef {import("./matchlist.js").Match} Match @typedef {import("../search/hits.js").Hit} Hit */
 
