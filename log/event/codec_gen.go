@@ -1844,6 +1844,8 @@ func (m *Preferences) Code(c *wire.Coder) {
 	wire.Strs(c, 31, &m.Collapsed)
 	c.Bool(32, &m.MuteWords)
 	c.Bool(33, &m.NotifyImportant)
+	wire.Subs(c, 34, &m.Reminders, (*Reminder).Code)
+	c.Bool(35, &m.MuteImportant)
 }
 
 func (m *ProfileCleared) code(c *wire.Coder) {
@@ -1931,6 +1933,13 @@ func (m *Received) code(c *wire.Coder) {
 func (m *RefusedFile) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Name)
 	wire.Str(c, 2, &m.Reason)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *Reminder) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.Message)
+	wire.Int(c, 3, &m.At)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -2162,6 +2171,7 @@ func (m *SigningKeyRotated) code(c *wire.Coder) {
 func (m *StatusPublished) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.SignIn)
 	c.Sub(2, m.Status.Code)
+	wire.Str(c, 3, &m.Node)
 }
 
 // Code reads or writes the fields in the wire format.

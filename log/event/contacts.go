@@ -64,6 +64,9 @@ type DeviceStatus struct {
 type StatusPublished struct {
 	SignIn SignInID     `wire:"1"`
 	Status DeviceStatus `wire:"2"`
+
+	// Node is where the browser has an open stream, although it is in no room.
+	Node NodeID `wire:"3" json:",omitempty" since:"v0.7"`
 }
 
 func (*StatusPublished) traits() KindTraits {

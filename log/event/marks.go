@@ -74,6 +74,11 @@ type Preferences struct {
 	// whether the built-in topic feeds notify
 	MuteWords       bool `wire:"32" json:",omitempty" hidden:"label" since:"v0.6"`
 	NotifyImportant bool `wire:"33" json:",omitempty" hidden:"label" since:"v0.6"`
+
+	Reminders []Reminder `wire:"34" json:",omitempty" hidden:"label" since:"v0.7"` // the earliest first
+
+	// MuteImportant replaces NotifyImportant from format 0.7 on, in which that topic feed notifies by default.
+	MuteImportant bool `wire:"35" json:",omitempty" hidden:"label" since:"v0.7"`
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed. It can span midnight.
@@ -87,6 +92,13 @@ type QuietHours struct {
 type SavedMessage struct {
 	Room    RoomID `wire:"1"`
 	Message uint64 `wire:"2"`
+}
+
+// Reminder is the time at which a user wants to be reminded of a saved message. It stays until the user removes it.
+type Reminder struct {
+	Room    RoomID `wire:"1"`
+	Message uint64 `wire:"2"`
+	At      Time   `wire:"3"`
 }
 
 // PreferencesSet replaces the preferences of Meta.By.

@@ -13,6 +13,10 @@ func valueSince(e Event) string {
 		if slices.Contains(v.Roles, "compliance-officer") {
 			return Format04
 		}
+	case *RoomCreated:
+		if v.Info.Direct == 1 { // notes to oneself
+			return Format07
+		}
 	case *SignedIn:
 		if v.ForAllRooms() {
 			return Format05
