@@ -3,7 +3,10 @@ import { test } from "node:test";
 
 import { alice, room } from "./browser.mjs";
 
-import { inParts, isFinished, keepOrder, newestKnown, waitingIn } from "../client/reading/catchup.js";
+import { newestKnown } from "../client/reading/catchup.js";
+import { inParts } from "../client/reading/catchuprequests.js";
+import { keepOrder } from "../client/reading/unreadview.js";
+import { isFinished, roomRows } from "../client/reading/summary.js";
 import { Marks } from "../client/reading/marks.js";
 import { State } from "../client/shell/state.js";
 
@@ -41,7 +44,7 @@ function recordRequests(t) {
 
 test("personal mentions come before calls to everybody, and the replies of a muted room do not count", () => {
   const { state, rooms } = desk();
-  const order = waitingIn(state, rooms).map((waiting) => waiting.room.id);
+  const order = roomRows(state, rooms).map((waiting) => waiting.room.id);
   assert.deepEqual(order, ["direct", "named", "called", "plain", "replies"]);
   assert.equal(state.unreadReplies, 2);
 });
@@ -108,12 +111,12 @@ test("an archived room stays in the list while replies are unread", () => {
 
 test("under the pointer, a new direct message moves no line", () => {
   const { state, rooms } = desk();
-  const order = keepOrder(waitingIn(state, rooms), ["called", "plain", "named"]).map((waiting) => waiting.room.id);
+  const order = keepOrder(roomRows(state, rooms), ["called", "plain", "named"]).map((waiting) => waiting.room.id);
   assert.deepEqual(order, ["called", "plain", "named", "direct", "replies"]);
 });
 
 test("a line leads to a personal mention that reading the room would not show", () => {
   const { state } = desk();
-  const target = (more) => waitingIn(state, [{ ...state.rooms.get("named"), ...more }])[0].mention;
+  const target = (more) => roomRows(state, [{ ...state.rooms.get("named"), ...more }])[0].target;
   assert.deepEqual([{}, { folded: [[2, 2]] }, { read: 3 }].map(target), [0, 2, 2]);
 });

@@ -1,7 +1,7 @@
 // What the user does with rooms, and tells the server for all devices: reading, joining, leaving, muting.
 
 import { ask, roomPath } from "../server/api.js";
-import { newestKnown, sendRead, sendReadBeforeUpgrade } from "./catchup.js";
+import { newestKnown } from "./catchup.js";
 import { toast } from "../base/parts.js";
 import { firstUnreadIds } from "./unread.js";
 
@@ -270,6 +270,7 @@ export class Marks {
     const upTo = newestKnown(this.state, rooms);
     const undo = [];
     try {
+      const { sendRead, sendReadBeforeUpgrade } = await import("./catchuprequests.js");
       await Promise.all([this.flush(), this.on.flushThreads()]); // what the user has really read is not undone
       if (this.state.me.format_06) {
         for await (const request of sendRead(upTo, keepMentions)) {

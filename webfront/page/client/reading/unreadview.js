@@ -1,29 +1,22 @@
 // The view "All unread": one line for each room in which something waits. It shows no messages.
 
-import { keepOrder, waitingIn } from "./catchup.js";
+import { markAllAsRead } from "./catchup.js";
+import { roomRows } from "./summary.js";
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { roomIcon } from "../rooms/header.js";
-import { empty, iconButton, toast } from "../base/parts.js";
+import { empty, iconButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {import("./catchup.js").Waiting} Waiting @typedef {import("../shell/chat.js").Chat} Chat */
-
-const undoOfferedFor = 15_000; // milliseconds; the view offers it for as long as the page is open
+/** @typedef {import("./summary.js").RoomRow} Waiting @typedef {import("../shell/chat.js").Chat} Chat */
 
 /**
- * markAllAsRead marks all rooms of the user's list, and offers to undo that.
- * @param {Chat} chat
+ * keepOrder leaves the rooms that are shown in their order, and puts others after them.
+ * @param {Waiting[]} waiting @param {string[]} shown
  */
-export async function markAllAsRead({ state, marks, frame }) {
-  const rooms = [...state.rooms.values()].filter((room) => state.lists(room));
-  if ((await marks.readAll(rooms, { keepMentions: true })) && !(frame.shown instanceof UnreadView)) {
-    const earlier = marks.undoable - 1;
-    const undo = button(say("Undo"), () => {
-      undo.parentElement?.remove();
-      marks.undo(earlier);
-    });
-    toast(say("Marked as read. Unseen mentions are kept."), undoOfferedFor, undo);
-  }
+export function keepOrder(waiting, shown) {
+  const places = new Map(shown.map((id, i) => [id, i]));
+  const place = (/** @type {Waiting} */ { room }) => places.get(room.id) ?? shown.length;
+  return [...waiting].sort((a, b) => place(a) - place(b));
 }
 
 /** Line shows one room. */
@@ -44,7 +37,7 @@ class Line {
       return;
     }
     this.#drawn = shows;
-    const { messages, personal, calls, replies, root, mention } = counts;
+    const { messages, personal, calls, replies, root, target: mention } = counts;
     const facts = [
       personal > 0 && el("span", { class: "badge warn" }, say("To you: {0}", personal)),
       calls > 0 && el("span", { class: "badge" }, say("To everybody: {0}", calls)),
@@ -64,8 +57,6 @@ class Line {
 }
 
 export class UnreadView {
-  title = say("All unread");
-  icon = /** @type {const} */ ("unread");
   /** @type {Map<string, Line>} by room */
   #lines = new Map();
   #list = el("ul");
@@ -100,7 +91,7 @@ export class UnreadView {
   listChanged() {
     const focused = this.view.querySelector(":focus");
     const focusedLine = [...this.#list.children].findIndex((line) => line.contains(focused));
-    const waiting = waitingIn(this.chat.state, this.chat.list.mine);
+    const waiting = roomRows(this.chat.state, this.chat.list.mine);
     const known = this.#lines;
     // Another room's button must not move under the pointer. On a touch screen, :hover outlasts the touch.
     const pointedAt = this.#list.querySelector("button:hover") && !matchMedia("(pointer: coarse)").matches;

@@ -12,11 +12,11 @@ import { iconButton, menuButton, toast } from "../base/parts.js";
 import { avatar } from "../people/presence.js";
 import { ownKey, RoomOrder } from "./roomorder.js";
 import { Switcher } from "../search/switcher.js";
-import { isFinished } from "../reading/catchup.js";
+import { isFinished } from "../reading/summary.js";
 import { due, muted, unread, weight } from "../reading/unread.js";
 import { UnreadHints } from "../reading/unreadhints.js";
 import { userIsWatching } from "../reading/watching.js";
-import { markAllAsRead } from "../reading/unreadview.js";
+import { markAllAsRead } from "../reading/catchup.js";
 import { editOrCreateRoom } from "./roomform.js";
 import { say } from "../languages/words.js";
 

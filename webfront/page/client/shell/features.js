@@ -10,7 +10,7 @@ import { savedView } from "../messages/saved.js";
 import { Search } from "../search/search.js";
 import { showShortcuts } from "./shortcuts.js";
 import { threadsView } from "../threads/threadlist.js";
-import { UnreadView } from "../reading/unreadview.js";
+import { viewOnDemand } from "./ondemand.js";
 import { roomActions } from "../rooms/roomactions.js";
 import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
 import { directoryView } from "../people/directory.js";
@@ -41,7 +41,10 @@ function addViews(chat) {
   chat.frame.views.saved = () => savedView(chat.state);
   chat.frame.views.directory = () => directoryView(chat);
   chat.frame.views.browse = () => browseView(chat);
-  chat.frame.views.unread = () => new UnreadView(chat);
+  chat.frame.views.unread = () => {
+    const loading = import("../reading/unreadview.js").then((module) => () => new module.UnreadView(chat));
+    return viewOnDemand(say("All unread"), "unread", loading);
+  };
   chat.frame.views.mentions = () => mentionsView(chat.state);
 }
 

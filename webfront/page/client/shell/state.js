@@ -2,10 +2,14 @@
 
 import { FollowedThreads } from "../threads/followed.js";
 import { muted, noteFolded, noteRanges } from "../reading/unread.js";
+import { NewMatches } from "../reading/newmatches.js";
 import { LinkedMessages } from "../messages/linked.js";
 import { Timeline } from "../messages/timeline.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
+
+/** @param {number[]} some @param {number[]} others */
+const ascending = (some, others) => [...new Set([...some, ...others])].sort((a, b) => a - b);
 
 export class State {
   /** @type {Map<string, Room>} */
@@ -18,6 +22,9 @@ export class State {
   mentions = new Map();
   /** @type {Map<string, Set<number>>} those of them that are more than calls to everybody */
   personalMentions = new Map();
+  matches = new NewMatches();
+  /** @type {{room: string, message: number, at: string}[]} */
+  dueReminders = [];
   threads = new FollowedThreads();
   /** @type {string | null} id of the room that is shown */
   current = null;
@@ -57,6 +64,20 @@ export class State {
   /** @param {string} room */
   mentionsIn(room) {
     return this.mentions.get(room) ?? [];
+  }
+
+  /** @param {string} room @returns its unseen mentions and urgent matches, ascending */
+  urgentIn(room) {
+    return ascending(this.mentionsIn(room), this.matches.in(room, "urgent"));
+  }
+
+  /**
+   * awaitedIn returns the messages that count as seen only once they were in view, even if the read marker has passed
+   * them: the urgent ones, and the other new matches.
+   * @param {string} room
+   */
+  awaitedIn(room) {
+    return ascending(this.mentionsIn(room), this.matches.in(room));
   }
 
   /** unreadReplies is the number of unread replies in the threads that the user follows in their rooms. */

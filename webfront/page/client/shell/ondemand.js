@@ -1,0 +1,27 @@
+// A view whose code is fetched when it is first opened, so that the first load stays small.
+
+import { button, el, fill } from "../base/dom.js";
+import { empty } from "../base/parts.js";
+import { say } from "../languages/words.js";
+
+/** @typedef {Omit<import("./frame.js").View, "title" | "icon">} Content */
+
+/**
+ * @param {string} title @param {import("../base/icons.js").Icon} icon
+ * @param {Promise<() => Content>} loading gives the function that makes the content
+ * @returns {import("./frame.js").View} which is kept for Back
+ */
+export function viewOnDemand(title, icon, loading) {
+  const view = el("div", { class: "on-demand" });
+  /** @type {Content | undefined} */
+  let content;
+  const reload = button(say("Reload"), () => location.reload());
+  loading.then(
+    (make) => {
+      content = make();
+      fill(view, content.view);
+    },
+    () => fill(view, empty(icon, say("The server cannot be reached."), "", reload)),
+  );
+  return { title, icon, view, resume: () => content?.resume?.(), listChanged: () => content?.listChanged?.() };
+}
