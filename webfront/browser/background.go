@@ -69,4 +69,5 @@ func (f *Front) tick(now time.Time) {
 	f.hub.RefreshPresence(now)
 	f.memberCounts.dropExpired(now)
 	f.endIdle(now)
+	f.announceStreams(now)
 }

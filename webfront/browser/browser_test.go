@@ -135,6 +135,7 @@ type tab struct {
 	h      *house
 	client *http.Client
 	events chan Told
+	hangUp func()   // ends the newest stream
 	meIDs  sync.Map // the id of each event "me", by its field Me
 }
 
@@ -193,6 +194,7 @@ func (b *tab) listenAt(path string) Told {
 	b.t.Helper()
 	ctx, cancel := context.WithCancel(b.t.Context())
 	b.t.Cleanup(cancel)
+	b.hangUp = cancel
 	r, err := http.NewRequestWithContext(ctx, "GET", b.h.server.URL+Prefix+path, nil)
 	if err != nil {
 		b.t.Fatal(err)

@@ -1,6 +1,9 @@
 package browser
 
 import (
+	"context"
+	"errors"
+	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -10,15 +13,18 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"
+	"parley/webfront/internal/topicfeeds"
 )
 
-// This file marks rooms as read together with their threads, and undoes that. It shows no message, so it records no
-// read.
+// This file marks rooms as read together with their threads and topic feeds, and undoes that. It shows no message, so
+// it records no read.
 
 // catchUpUndo says what was unread before rooms were marked as read. The client keeps it, so any node can undo.
 type catchUpUndo struct {
 	Rooms   []formerMarker `json:"rooms,omitempty"`
 	Threads []formerThread `json:"threads,omitempty"`
+
+	TopicFeeds map[string]event.Offset `json:"topic_feeds,omitempty"` // their positions
 }
 
 type formerMarker struct {
@@ -40,6 +46,9 @@ func (c *call) markRoomsAndThreads() error {
 	var in struct {
 		Rooms        map[event.RoomID]uint64 `json:"rooms"`
 		KeepMentions bool                    `json:"keep_mentions"`
+
+		KeepUrgent bool                    `json:"keep_urgent"` // mentions, and the new matches that are urgent
+		TopicFeeds map[string]event.Offset `json:"topic_feeds"` // their new positions
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
@@ -53,22 +62,30 @@ func (c *call) markRoomsAndThreads() error {
 	if !complete && c.front.reader.HasMentions() {
 		return errMentionsNotReady()
 	}
+	if err := checkMovesTopicFeeds(st, in.TopicFeeds); err != nil {
+		return err
+	}
+	rooms := slices.Sorted(maps.Keys(in.Rooms))
+	urgent, matches, err := c.newMatchesIn(st, rooms, in.KeepUrgent)
+	if err != nil {
+		return err
+	}
 	var move chatcmd.MoveReadMarkers
 	var undo catchUpUndo
-	for _, id := range slices.Sorted(maps.Keys(in.Rooms)) {
+	for _, id := range rooms {
 		room, _ := st.Room(id)
+		mark := st.Mark(user, id)
 		marker := event.RoomMarker{Room: id, Read: min(in.Rooms[id], room.LastMessage)} // later mentions are not known
-		passed := slices.DeleteFunc(unseen[id], func(mention uint64) bool { return mention > marker.Read })
-		if in.KeepMentions {
-			marker.Skipped = passed
+		passed := skippable(marker.Read, unseen[id], slices.Concat(matches[id], mark.Skipped))
+		if in.KeepMentions || in.KeepUrgent {
+			marker.Skipped = skippable(marker.Read, unseen[id], urgent[id])
 		}
 		if read := st.ReadUpTo(&room, user); read < marker.Read || len(marker.Skipped) < len(passed) {
 			move.Rooms = append(move.Rooms, marker)
 			undo.Rooms = append(undo.Rooms, formerMarker{Room: id, Read: read, Skipped: passed,
-				Seen: st.Mark(user, id).Seen, MovedTo: marker.Read})
+				Seen: mark.Seen, MovedTo: marker.Read})
 		}
 	}
-	var err error
 	if undo.Threads, err = c.threadsUnreadUpTo(in.Rooms); err != nil {
 		return err
 	}
@@ -79,7 +96,83 @@ func (c *call) markRoomsAndThreads() error {
 	if err := c.moveReadMarkers(move); err != nil {
 		return err
 	}
+	if undo.TopicFeeds, err = c.moveTopicFeeds(in.TopicFeeds, false); err != nil {
+		return err
+	}
 	return answer.JSON(c.w, http.StatusOK, undo)
+}
+
+// skippable returns the ids up to a read marker, as many as a mark can skip: the mentions, and the newest others.
+func skippable(upTo uint64, mentioning, others []uint64) []uint64 {
+	isLater := func(id uint64) bool { return id > upTo }
+	ids := slices.DeleteFunc(slices.Clone(mentioning), isLater)
+	for _, id := range slices.Backward(slices.Compact(slices.Sorted(slices.Values(others)))) {
+		if len(ids) < chat.MaxSkipped && !isLater(id) && !slices.Contains(mentioning, id) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+// newMatchesIn returns the new matches that a catch-up has to know: the urgent ones if it keeps them, and for its undo
+// all those of the rooms outside the user's list, where nothing else is unread.
+func (c *call) newMatchesIn(st *chat.State, rooms []event.RoomID, keepUrgent bool,
+) (urgent, all mentions.Found, err error) {
+	visited := slices.DeleteFunc(slices.Clone(rooms), func(id event.RoomID) bool {
+		room, _ := st.Room(id)
+		return st.Listed(&room, c.in.User)
+	})
+	urgent, all = mentions.Found{}, mentions.Found{}
+	reader := topicfeeds.ReaderOf(st, c.in.User)
+	for _, feed := range topicfeeds.Of(st, c.in.User, c.front.reader.Names) {
+		searched, isKept := visited, keepUrgent && feed.IsUrgent()
+		if isKept {
+			searched = rooms
+		}
+		ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
+		found, err := c.front.counter.InRooms(ctx, reader, feed, searched)
+		cancel()
+		if err != nil && isKept {
+			c.front.cfg.Logger.Info("the urgent messages of a user cannot be found", slog.String("error", err.Error()))
+			return nil, nil, chat.Refuse(chat.CodeUnavailable,
+				"nothing was marked as read, because the search cannot tell yet which messages are urgent: try again")
+		}
+		for room, ids := range found {
+			all[room] = append(all[room], ids...)
+			if isKept {
+				urgent[room] = append(urgent[room], ids...)
+			}
+		}
+	}
+	return urgent, all, nil
+}
+
+// moveTopicFeeds moves the positions of those of some topic feeds that the user has, and returns the former ones.
+func (c *call) moveTopicFeeds(to map[string]event.Offset, back bool) (former map[string]event.Offset, err error) {
+	st := c.front.cfg.Pool.State()
+	former = map[string]event.Offset{}
+	for _, feed := range topicfeeds.Stored(st, c.in.User) {
+		upTo, isNamed := to[feed.ID]
+		position := st.TopicFeedSeen(c.in.User, feed.ID)
+		if !isNamed || !back && upTo <= position {
+			continue
+		}
+		_, err := c.do(&chatcmd.SeeTopicFeed{ID: feed.ID, UpTo: upTo, Back: back}, event.CommandID{})
+		if err != nil && !errors.Is(err, chat.ErrNotFound) { // another device may have deleted it
+			return nil, err
+		}
+		former[feed.ID] = position
+	}
+	return former, nil
+}
+
+// checkMovesTopicFeeds refuses positions during an upgrade, when the leader may not be able to move them back.
+func checkMovesTopicFeeds(st *chat.State, positions map[string]event.Offset) error {
+	if len(positions) > 0 && !st.Uses(event.Format07) {
+		return chat.Refuse(chat.CodeInvalid, "topic_feeds needs format 0.7: finish the pool's upgrade first")
+	}
+	return nil
 }
 
 // threadsUnreadUpTo returns the user's threads that have unread replies up to a message of their room.
@@ -104,6 +197,9 @@ func (c *call) undoCatchUp() error {
 		return err
 	}
 	st, index := c.front.cfg.Pool.State(), c.front.reader.ThreadIndex(c.r.Context())
+	if err := checkMovesTopicFeeds(st, in.TopicFeeds); err != nil {
+		return err
+	}
 	move := chatcmd.MoveReadMarkers{Back: true}
 	for _, former := range in.Rooms {
 		seen := slices.Concat(former.Seen, readAfter(st.Mark(c.in.User, former.Room), former.MovedTo))
@@ -124,6 +220,9 @@ func (c *call) undoCatchUp() error {
 		}
 	}
 	if err := c.moveReadMarkers(move); err != nil {
+		return err
+	}
+	if _, err := c.moveTopicFeeds(in.TopicFeeds, true); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)

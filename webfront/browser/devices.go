@@ -37,8 +37,11 @@ type device struct {
 	busy      int           // requests at work, and streams
 	listening int           // streams that are open, or about to be
 	deaf      time.Time     // since when it has sessions but does not listen
-	leaving   chan struct{} // open while its sessions are being ended; nil afterwards
-	left      event.Offset  // where they were ended last
+	leaving   chan struct{} // open while its sessions are being ended, or its stream is being published; nil afterwards
+	left      event.Offset  // where that was done last
+
+	isAnnounced bool      // the log may say that it has a stream on this node
+	nextCheck   time.Time // of whether the log shows it as connected
 }
 
 // ended reports whether the sign-in of a device has ended or is suspended in a state.
@@ -96,7 +99,8 @@ func (f *Front) attend(d *device) error {
 		return r
 	}
 	d.listening++
-	d.busy++ // a stream outlasts its handler
+	d.nextCheck = time.Now().Add(afterwards) // most pages enter a room by then
+	d.busy++                                 // a stream outlasts its handler
 	f.streams[d.user]++
 	delete(f.idle, d)
 	return nil
@@ -159,7 +163,9 @@ func (f *Front) endSessions(d *device, reason event.PartReason) {
 		}
 	}
 	if len(rooms) == 0 {
-		if d.busy == 0 {
+		if d.isAnnounced {
+			f.publishStream(d, false)
+		} else if d.busy == 0 {
 			delete(f.devices, d.key)
 			delete(f.idle, d)
 		}
@@ -206,6 +212,7 @@ func (f *Front) Drain(ctx context.Context) error {
 	for _, d := range all {
 		f.settled(ctx, d)
 	}
+	f.withdrawStreams(ctx, all)
 	return ctx.Err()
 }
 

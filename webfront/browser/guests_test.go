@@ -87,7 +87,8 @@ func TestAGuestIsNotifiedOnlyOfTheGuestsRooms(t *testing.T) {
 	g.alice.says(g.rooms["Lobby"], text)
 	id := g.alice.says(g.deal, text)
 	pushes, mails := g.notifications(t)
-	if want := fmt.Sprintf(`/phone {"room":"%s","message":%d}`, g.deal, id); !slices.Equal(pushes, []string{want}) {
+	want := fmt.Sprintf(`/phone {"room":"%s","message":%d,"urgent":true}`, g.deal, id)
+	if !slices.Equal(pushes, []string{want}) {
 		t.Errorf("pushed %q, want %s", pushes, want)
 	}
 	_, mail, _ := strings.Cut(mails, "gina@client.test: ")

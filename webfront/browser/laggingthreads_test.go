@@ -73,7 +73,11 @@ func TestFollowersAreNotifiedWhenThreadsHaveCaughtUp(t *testing.T) {
 		}
 		var pushes []string
 		for _, id := range pushedMessages {
-			pushes = append(pushes, fmt.Sprintf(`/alice {"room":"%s","message":%d}`, lobby, id))
+			urgent := ""
+			if notified == "mention" {
+				urgent = `,"urgent":true`
+			}
+			pushes = append(pushes, fmt.Sprintf(`/alice {"room":"%s","message":%d%s}`, lobby, id, urgent))
 		}
 		if got := h.pushed(service, notify.Delay); !slices.Equal(got, pushes) {
 			t.Errorf("%s: pushed %q, want %q", what, got, pushes)

@@ -204,7 +204,7 @@ func TestPush(t *testing.T) {
 			n.pusher.Wait()
 		}
 		for i, d := range devices {
-			devices[i] = fmt.Sprintf(`/%s {"room":"%s","message":%d}`, d, lobby, message)
+			devices[i] = fmt.Sprintf(`/%s {"room":"%s","message":%d,"urgent":true}`, d, lobby, message)
 		}
 		if got := append(service.take(), stranger.take()...); !slices.Equal(got, devices) {
 			t.Errorf("%s: pushed %q, want %q", what, got, devices)
@@ -241,8 +241,18 @@ func TestPush(t *testing.T) {
 	want("nothing special", alice.says(lobby, "hello"))
 	want("a mention", alice.says(lobby, "@bob, look"), "phone")
 	laptop.ask("PUT", "/me/push", service.subscription("/laptop"), nil, 204)
-	alice.says(lobby, "an outage")
-	want("two words", alice.says(lobby, "another outage"), "laptop", "phone")
+	want("a word", alice.says(lobby, "an outage"), "laptop", "phone")
+	phone.ask("PUT", "/rooms/"+string(lobby)+"/mark", body{"notify": "all"}, nil, 200)
+	alice.says(lobby, "hello")
+	stop, thanks := alice.alerts(lobby, "stop all orders"), alice.says(lobby, "thanks")
+	nodes[0].pusher.Round(t.Context(), time.Now().Add(notify.Delay))
+	nodes[0].pusher.Wait()
+	both := []string{fmt.Sprintf(`/phone {"room":"%s","message":%d,"urgent":true}`, lobby, stop),
+		fmt.Sprintf(`/phone {"room":"%s","message":%d}`, lobby, thanks)}
+	if got := service.take(); len(got) != 4 || !slices.Equal(got[2:], both) {
+		t.Errorf("a later message has displaced an important one: pushed %q", got)
+	}
+	phone.ask("PUT", "/rooms/"+string(lobby)+"/mark", body{"notify": ""}, nil, 200)
 	phone.ask("PUT", "/me/topic-feeds/a", body{"name": "Bonds", "query": "bond", "notify": true}, nil, 200)
 	want("a topic feed", alice.says(lobby, "two bonds"), "laptop", "phone")
 	want("his own", laptop.says(lobby, "what outage?"))

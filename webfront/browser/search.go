@@ -54,9 +54,15 @@ const (
 	searchWithin = 5 * time.Second
 )
 
-// readable returns the rooms whose messages a user may search, up to a limit.
-func readable(st *chat.State, user event.Principal, limit int) (rooms []event.RoomID) {
+// roomScope narrows a search to some of the rooms that the user may search.
+type roomScope func(event.RoomID) bool
+
+// readable returns the rooms whose messages a user may search, up to a limit. A nil scope has all rooms.
+func readable(st *chat.State, user event.Principal, limit int, scope roomScope) (rooms []event.RoomID) {
 	for id := range st.Histories(user) {
+		if scope != nil && !scope(id) {
+			continue
+		}
 		if rooms = append(rooms, id); len(rooms) == limit {
 			break
 		}
@@ -79,7 +85,7 @@ func (c *call) searchMessages() error {
 	if _, err := search.NewMatcher(ask); err != nil { // before the user's rooms count as a filter
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	out, err := c.search(st, &asked, ask)
+	out, err := c.search(st, &asked, ask, nil)
 	if err != nil {
 		return err
 	}
@@ -87,7 +93,7 @@ func (c *call) searchMessages() error {
 }
 
 // search returns the page that the request asks for, once it is recorded.
-func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery) (Found, error) {
+func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery, scope roomScope) (Found, error) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
 	ask.Limit = hitsPerPage + 1
@@ -101,7 +107,7 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 	isLost := func(room event.RoomID) bool { return !st.Rights(room, c.ticket.User).ReadHistory }
 	searched := slices.DeleteFunc(slices.Clone(asked.Rooms), isLost) // since a topic feed was saved
 	if len(asked.Rooms) == 0 {
-		searched = readable(st, c.ticket.User, chat.MaxJoinRooms)
+		searched = readable(st, c.ticket.User, chat.MaxJoinRooms, scope)
 	}
 	if len(searched) < chat.MaxJoinRooms { // otherwise there are more, and the hits are filtered
 		ask.Rooms = searched
@@ -110,7 +116,7 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 	var files *filesearch.Search
 	var err error
 	if len(searched) > 0 {
-		hits, files, err = c.find(ctx, st, ask)
+		hits, files, err = c.find(ctx, st, ask, scope)
 	}
 	out := Found{Hits: []Hit{}, Hint: words.Hint(asked.Text)}
 	if asked.Doubt != nil {
@@ -217,9 +223,10 @@ func zoneOfDays(name, offset string) (*time.Location, error) {
 
 // find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.
 // A topic feed never does, because whether a message matches must not depend on how many others do.
-func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery,
+func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery, scope roomScope,
 ) ([]search.Hit, *filesearch.Search, error) {
-	visible := gate.SearchableBy(st, c.ticket.User)
+	searchable := gate.SearchableBy(st, c.ticket.User)
+	visible := func(room event.RoomID) bool { return searchable(room) && (scope == nil || scope(room)) }
 	files, err := c.searchFiles(ctx, st, &ask)
 	if err != nil {
 		return nil, nil, err

@@ -78,7 +78,11 @@ func (c *call) changeTopicFeed() error {
 	setting, isBuiltIn := notifySettings[change.ID]
 	if isBuiltIn && cmd.SetNotify && !cmd.SetSearch && !change.Rename && !change.Move {
 		to := event.Preferences{MuteWords: !cmd.Notify, NotifyImportant: cmd.Notify}
-		return c.changeMe(&chat.SetPreferences{Fields: []string{setting}, To: to})
+		fields := []string{setting}
+		if change.ID == event.TopicFeedImportant && c.front.cfg.Pool.State().Uses(event.Format07) {
+			fields, to.MuteImportant = append(fields, "mute_important"), !cmd.Notify
+		}
+		return c.changeMe(&chat.SetPreferences{Fields: fields, To: to})
 	}
 	if cmd.SetSearch {
 		if cmd.Search, err = c.savedSearch(*in.Query, in.Room, in.TimeZone); err != nil {

@@ -33,7 +33,8 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 	out := Found{Hits: []Hit{}}
 	feed, err := topicfeeds.Compile(st, user, &all[i], c.front.reader.Names)
 	if err == nil {
-		out, err = c.search(st, &feed.Asked, feed.Query)
+		reader := topicfeeds.ReaderOf(st, user)
+		out, err = c.search(st, &feed.Asked, feed.Query, func(id event.RoomID) bool { return reader.Covers(feed, id) })
 	} else if id == event.TopicFeedWords { // the user has none
 		err = nil
 	}

@@ -21,6 +21,7 @@ type deskDay struct {
 	alice, bob *tab
 	places     []event.RoomID
 	posts      []SavedMessage // Alice's that are untouched
+	undo       catchUpUndo    // of Bob's last Mark all as read
 }
 
 func pickOne[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
@@ -34,9 +35,11 @@ func (d *deskDay) draft() Post {
 
 func (d *deskDay) step() {
 	place := pickOne(d.random, d.places...)
-	switch n := d.random.IntN(12); {
+	switch n := d.random.IntN(15); {
 	case n == 0:
 		d.bob.says(d.rooms["Lobby"], d.draft().Text)
+	case n >= 12:
+		d.read(place)
 	case n < 3:
 		d.changeSurroundings()
 	case n < 6 && len(d.posts) > 0:
@@ -46,6 +49,51 @@ func (d *deskDay) step() {
 		d.alice.ask("POST", fmt.Sprintf("/rooms/%s/posts", place), d.draft(), &out, 200)
 		d.posts = append(d.posts, SavedMessage{Room: place, Message: out.ID})
 	}
+}
+
+// read changes Bob's marks, as any of his devices may.
+func (d *deskDay) read(place event.RoomID) {
+	st, path := d.State(), "/rooms/"+string(place)
+	room, _ := st.Room(place)
+	if room.LastMessage == 0 || !st.Rights(place, accountOf("bob")).Join {
+		return
+	}
+	some := func() uint64 { return 1 + d.random.Uint64N(room.LastMessage) }
+	switch d.random.IntN(6) {
+	case 0:
+		d.bob.ask("PUT", path+"/mark", body{"notify": pickOne(d.random, "", "none")}, nil, 200)
+	case 1:
+		d.bob.ask("PUT", path+"/mark", body{"unread_from": some()}, nil, 200)
+	case 2:
+		d.undo = catchUpUndo{}
+		d.bob.ask("POST", "/catch-up", body{"rooms": body{string(place): room.LastMessage}, "keep_urgent": true,
+			"topic_feeds": body{"person": st.Offset()}}, &d.undo, 200)
+	case 3:
+		d.bob.ask("POST", "/catch-up/undo", d.undo, nil, 204)
+	default:
+		mark := st.Mark(accountOf("bob"), place)
+		read := Read{ID: min(mark.Read+1, room.LastMessage), Skipped: mark.Skipped, Seen: []uint64{some()}, Visit: true}
+		d.bob.ask("PUT", path+"/read", read, nil, 204)
+	}
+}
+
+// isNew is the rule for a hit of a topic feed.
+func (d *deskDay) isNew(id string, hit *Hit) bool {
+	st, bob := d.State(), accountOf("bob")
+	room, _ := st.Room(hit.Room)
+	mark := st.Mark(bob, hit.Room)
+	if st.Listed(&room, bob) {
+		mark.Read = st.ReadUpTo(&room, bob)
+	}
+	return hit.Message.By.Name != "Bob" && hit.Offset > st.TopicFeedSeen(bob, id) &&
+		!mark.HasSeen(max(hit.Message.ID, hit.Message.Version))
+}
+
+// isForeign reports whether the built-in topic feeds leave a room out.
+func (d *deskDay) isForeign(message SavedMessage, _ Hit) bool {
+	st, bob := d.State(), accountOf("bob")
+	room, _ := st.Room(message.Room)
+	return !st.Listed(&room, bob) || st.Mark(bob, room.ID).Notify == event.NotifyNone
 }
 
 func (d *deskDay) changeMessage() {
@@ -97,8 +145,11 @@ func (d *deskDay) compare(live *feedTab, other *tab, queries map[string]string) 
 	fresh, counts := map[string]hitsByMessage{}, map[string]int{}
 	for id, query := range queries {
 		fresh[id] = other.allHits("text=" + url.QueryEscape(query))
+		if id == event.TopicFeedWords || id == event.TopicFeedImportant {
+			maps.DeleteFunc(fresh[id], d.isForeign)
+		}
 		for _, hit := range fresh[id] {
-			if hit.Message.By.Name != "Bob" && hit.Offset > d.State().TopicFeedSeen(accountOf("bob"), id) {
+			if d.isNew(id, &hit) {
 				counts[id]++
 			}
 		}
@@ -109,6 +160,15 @@ func (d *deskDay) compare(live *feedTab, other *tab, queries map[string]string) 
 		})
 	}
 	live.until(fmt.Sprint("want ", counts, fresh), func() bool {
+		for id, count := range live.counts {
+			named := 0
+			for _, matches := range live.fresh[id].Rooms {
+				named += len(matches)
+			}
+			if named != count {
+				d.t.Fatalf("%s counts %d, but the stream has named %v", id, count, live.fresh[id])
+			}
+		}
 		return maps.Equal(live.counts, counts) && maps.EqualFunc(live.open, fresh, isSame)
 	})
 }

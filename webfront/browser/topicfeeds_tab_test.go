@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/search"
+	"parley/webfront/browser/internal/pagestream"
 )
 
 // indexedPool has the real search index.
@@ -86,10 +87,13 @@ type feedTab struct {
 	open    map[string]hitsByMessage
 	counts  map[string]int
 	arrived int // matches
+
+	fresh      map[string]pagestream.NewMatches
+	hasCounted bool
 }
 
 func (b *tab) withTopicFeeds(open ...string) *feedTab {
-	f := &feedTab{tab: b, open: map[string]hitsByMessage{}}
+	f := &feedTab{tab: b, open: map[string]hitsByMessage{}, fresh: map[string]pagestream.NewMatches{}}
 	b.listenAt("/events?topic_feeds=1")
 	for _, id := range open {
 		f.load(id)
@@ -120,12 +124,21 @@ func (f *feedTab) until(what string, holds func() bool) {
 
 func (f *feedTab) wantCounts(want map[string]int) {
 	f.t.Helper()
-	f.until(fmt.Sprint("want ", want), func() bool { return f.counts != nil && maps.Equal(f.counts, want) })
+	f.until(fmt.Sprint("want ", want), func() bool { return f.hasCounted && maps.Equal(f.counts, want) })
+}
+
+// newIn returns the ids of a room's messages that the stream has named as new matches of a topic feed.
+func (f *feedTab) newIn(id string, room event.RoomID) (ids []uint64) {
+	for _, match := range f.fresh[id].Rooms[room] {
+		ids = append(ids, match[0])
+	}
+	return ids
 }
 
 func (f *feedTab) apply(told *Told) {
 	if told.Type == "topic_counts" {
-		f.counts = told.Counts
+		f.counts, f.hasCounted = told.Counts, !told.Counting
+		maps.Copy(f.fresh, told.New)
 	}
 	for id, shown := range f.open {
 		if told.Type == "topic_stale" || told.Type == "revised" && told.Messages == nil {

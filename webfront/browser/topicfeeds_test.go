@@ -28,7 +28,10 @@ func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
 	alice.says(h.rooms["Lobby"], "a bond that his session receives")
 	alice.says(hall, "lunch")
 	id := alice.says(hall, "a bond elsewhere")
-	events := h.during(t, func() { live.wantCounts(map[string]int{"bonds": 2}) })
+	events := h.during(t, func() {
+		live.wantCounts(map[string]int{"bonds": 2})
+		live.until("the matches", func() bool { return live.arrived >= 2 })
+	})
 	if len(events) != 1 || len(live.open["bonds"]) != 2 || live.arrived != 2 || indexed.searches.Load() != searches {
 		t.Fatalf("events %v, %d searches, shown %v", events, indexed.searches.Load()-searches, live.open)
 	}
@@ -233,7 +236,8 @@ func TestTopicFeedsNotify(t *testing.T) {
 		room   event.RoomID
 		want   string
 	}{
-		{"topic-feeds/bonds", body{}, lobby, ""},
+		{"topic-feeds/bonds", body{}, lobby, "topic_feed"},
+		{"topic-feeds/important", body{"notify": false}, lobby, ""},
 		{"preferences", body{"words": []string{"bond"}}, lobby, "word"},
 		{"topic-feeds/words", body{"notify": false}, lobby, ""},
 		{"topic-feeds/important", body{"notify": true}, lobby, "topic_feed"},

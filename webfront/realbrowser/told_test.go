@@ -16,13 +16,13 @@ func (b *browser) devTools(command string, params map[string]any, out any) {
 
 const showNotifications = `//dialog//label[contains(., "Show notifications in this browser")]`
 
-// told waits until the service worker shows just these notifications.
+// told waits until the service worker shows just these notifications, which are sorted.
 func (b *browser) told(want ...string) {
 	b.t.Helper()
 	b.wait(fmt.Sprintf("the notifications %q", want), func() bool {
 		var got []string
 		b.run(&got, `return navigator.serviceWorker.ready.then((r) => r.getNotifications()).then((all) => all.map((n) => n.title + "/" + n.body))`)
-		return slices.Equal(got, want)
+		return slices.Equal(slices.Sorted(slices.Values(got)), want)
 	})
 }
 
@@ -64,9 +64,9 @@ func TestToldAndAccount(t *testing.T) {
 	post("We have an **outage**")
 	bob.told("Operations/Alice: We have an outage")
 	_, id := post("Look, @bob: the disk is full")
-	bob.told("Operations/Alice: Look, @Bob: the disk is full")
+	bob.told("Operations/Alice: Look, @Bob: the disk is full", "Operations/Alice: We have an outage")
 	bob.find(`//nav//a[@aria-label="Operations"][contains(@aria-description, "mentions you")]`)
-	bob.find(`//link[@rel="icon"][contains(@href, "unread")]`)
+	bob.find(`//link[@rel="icon"][contains(@href, "urgent")]`)
 	bob.inRoom("Operations", "PUT", "/read", map[string]any{"id": id})
 	bob.told()
 

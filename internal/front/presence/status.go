@@ -39,7 +39,7 @@ func StatusOf(st *chat.State, person event.Principal, now time.Time) Status {
 var strength = []Status{Offline, Away, Connected, Busy, Quiet}
 
 // ofDevices returns what the user has chosen on a SIP device. Without a choice it returns the strongest status of the
-// SIP devices and of the web clients that are in a room. Bots do not count.
+// SIP devices and of the web clients that are in a room or have an open stream. Bots do not count.
 func ofDevices(st *chat.State, person event.Principal) Status {
 	status := Offline
 	var accounted []event.Endpoint // their sessions say nothing more
@@ -49,6 +49,9 @@ func ofDevices(st *chat.State, person event.Principal) Status {
 			return Status(in.Status.Chosen)
 		}
 		if in.Door == event.DoorSIP {
+			status = stronger(status, cmp.Or(Status(in.Status.Detected), Connected))
+		}
+		if st.HasStream(&in) && st.CredentialWorks(&in, st.At()) {
 			status = stronger(status, cmp.Or(Status(in.Status.Detected), Connected))
 		}
 		if in.Door == event.DoorSIP || in.Door == event.DoorBot {

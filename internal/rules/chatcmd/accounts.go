@@ -107,12 +107,16 @@ type ChangeContacts struct {
 	Change event.ContactChange `wire:"1"`
 }
 
-// PublishStatus sets the status of a SIP sign-in of By.
+// PublishStatus sets the status of a SIP device or a browser of By.
 type PublishStatus struct {
 	SignIn     event.SignInID     `wire:"1"`
 	Status     event.DeviceStatus `wire:"2"`
 	KeepChoice bool               `wire:"3"` // Status.Chosen is ignored
 	Overrule   bool               `wire:"4"` // what the user has chosen on other devices ends
+
+	// From format 0.7 on, OnlyStream keeps the status, and says whether a browser HasStream on the sending node.
+	OnlyStream bool `wire:"5"`
+	HasStream  bool `wire:"6"`
 }
 
 // SignInKey names a sign-in.

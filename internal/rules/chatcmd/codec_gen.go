@@ -262,6 +262,8 @@ func (m *PublishStatus) Code(c *wire.Coder) {
 	c.Sub(2, m.Status.Code)
 	c.Bool(3, &m.KeepChoice)
 	c.Bool(4, &m.Overrule)
+	c.Bool(5, &m.OnlyStream)
+	c.Bool(6, &m.HasStream)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -387,6 +389,7 @@ func (m *SealedSeed) Code(c *wire.Coder) {
 func (m *SeeTopicFeed) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	wire.Uint(c, 2, &m.UpTo)
+	c.Bool(3, &m.Back)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -58,8 +58,9 @@ type (
 	ThreadsMoved struct{}
 	// Marked says that the user has read, joined, left or muted rooms, on any device.
 	Marked struct {
-		Rooms   []event.RoomID
-		Rewound bool // messages are unread again
+		Rooms    []event.RoomID
+		Rewound  bool // messages are unread again
+		Rescoped bool // one of them was joined, left, muted or unmuted
 	}
 	// Preferred says that the user has other preferences, or another profile.
 	Preferred struct{}

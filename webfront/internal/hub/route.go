@@ -134,7 +134,7 @@ func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat
 	}
 	var own notices.News
 	if rooms := chat.MarkedBy(e, before, h.state); len(rooms) > 0 {
-		own = &Marked{rooms, before.Mark(e.By, rooms[0]).Rewinds != h.state.Mark(e.By, rooms[0]).Rewinds}
+		own = h.marked(e.By, rooms, before)
 	} else if slices.Contains(kindsOfMe, e.Kind()) || changesOwnName(e, before) {
 		own = &Preferred{}
 	}

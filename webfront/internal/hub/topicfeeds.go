@@ -99,3 +99,12 @@ func (h *Hub) noteRenamed() {
 		}
 	}
 }
+
+// marked returns the notice for the changed marks of a user.
+func (h *Hub) marked(user event.Principal, rooms []event.RoomID, before *chat.State) *Marked {
+	isRescoped := func(room event.RoomID) bool {
+		return topicfeeds.IsOwnRoom(before, user, room) != topicfeeds.IsOwnRoom(h.state, user, room)
+	}
+	return &Marked{Rooms: rooms, Rewound: before.Mark(user, rooms[0]).Rewinds != h.state.Mark(user, rooms[0]).Rewinds,
+		Rescoped: slices.ContainsFunc(rooms, isRescoped)}
+}

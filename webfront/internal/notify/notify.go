@@ -28,6 +28,24 @@ const (
 // not want those that are shown only in their threads.
 func (r Reason) Covers(p *event.Posted) bool { return r != "" && (r != All || !p.Folded()) }
 
+// IsUrgent reports whether no later notification may replace the one for this reason.
+func (r Reason) IsUrgent() bool { return r == Mention || r == Word || r == TopicFeed }
+
+// maxUrgentAtOnce limits the notifications for the messages that a room gets within a second.
+const maxUrgentAtOnce = 10
+
+// Choice picks, among some new messages of a room that a user wants, the newest one and the urgent ones.
+type Choice struct{ taken int }
+
+// Takes reports whether the user is told of the next message. Offer the newest first.
+func (c *Choice) Takes(why Reason) bool {
+	takes := c.taken == 0 || why.IsUrgent() && c.taken < maxUrgentAtOnce
+	if takes {
+		c.taken++
+	}
+	return takes
+}
+
 // Wish is what a user wants to be told of in one room. The zero Wish is nothing.
 type Wish struct {
 	Mentions bool

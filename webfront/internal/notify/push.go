@@ -61,6 +61,7 @@ func (c *Config) Key() (private, public string, err error) {
 type place struct {
 	Room    event.RoomID `json:"room"`
 	Message uint64       `json:"message"`
+	Urgent  bool         `json:"urgent,omitempty"` // no later push may replace it
 
 	Approval event.Offset `json:"approval,omitempty"` // in place of a message: a request that the user can approve
 
@@ -82,6 +83,9 @@ type push struct {
 func (m *push) topic() string {
 	mac := hmac.New(sha256.New, []byte(m.device.Keys.Auth))
 	mac.Write([]byte("parley push topic " + m.Room))
+	if m.Urgent {
+		mac.Write(fmt.Append(nil, "urgent ", m.Message))
+	}
 	if m.SignedOut {
 		mac.Write([]byte("signed out"))
 	}

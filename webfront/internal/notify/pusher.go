@@ -120,8 +120,8 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 	}
 }
 
-// Round begins to send the pushes for the messages whose delay is over: one for each device and room. Call it from one goroutine, always
-// with the same context.
+// Round begins to send the pushes for the messages whose delay is over: for each device and room, those that a Choice takes.
+// Call it from one goroutine, always with the same context.
 func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	p.sendLastPushes(ctx, now)
 	p.mu.Lock()
@@ -166,8 +166,8 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		}
 		news := p.read(st, &r, posts)
 		for user := range p.audience(st, &r, news) {
-			if id := p.newest(st, &r, user, news); id != 0 {
-				tell(user, place{Room: r.ID, Message: id})
+			for _, message := range p.wanted(st, &r, user, news) {
+				tell(user, message)
 			}
 		}
 	}
@@ -298,22 +298,37 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 	return some
 }
 
-// newest returns the id of the newest unread message that a user wants to be told of, 0 if there is none.
-func (p *Pusher) newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
+// wanted returns the unseen messages that a user is told of, the oldest first.
+func (p *Pusher) wanted(st *chat.State, r *chat.Room, user event.Principal, news []message) (places []place) {
 	wish := WishOf(st, r, user, false)
+	var chosen Choice
 	for _, m := range slices.Backward(news) {
-		why, _ := wish.Of(p.feeds.byUser[user], m.prepared)
-		isWanted := wish.Mentions && st.Mentions(m.mentions, r.ID, user) || why.Covers(m.posted)
-		if isWanted && m.isLate {
-			continue // the user has had its push
+		why := p.reason(st, r, &wish, user, &m)
+		if why == "" || m.by == user {
+			continue
 		}
-		if m.by != user && (isWanted || wish.Mentions && m.isFollowedBy(st, r, user)) {
-			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) {
-				return m.id
-			}
+		mark := st.Mark(user, r.ID)
+		if st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) && chosen.Takes(why) {
+			places = append(places, place{Room: r.ID, Message: m.id, Urgent: why.IsUrgent()})
 		}
 	}
-	return 0
+	slices.Reverse(places)
+	return places
+}
+
+// reason returns why a user wants a push for a message, or "".
+func (p *Pusher) reason(st *chat.State, r *chat.Room, wish *Wish, user event.Principal, m *message) Reason {
+	why, _ := wish.Of(p.feeds.byUser[user], m.prepared)
+	if wish.Mentions && st.Mentions(m.mentions, r.ID, user) {
+		why = Mention
+	}
+	switch isWanted := why.Covers(m.posted); {
+	case isWanted && !m.isLate: // otherwise the user has had its push
+		return why
+	case !isWanted && wish.Mentions && m.isFollowedBy(st, r, user):
+		return Reply
+	}
+	return ""
 }
 
 // enqueue puts a push into the line of its service, and opens that if it is the first.

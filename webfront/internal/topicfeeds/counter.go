@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
+	"slices"
 	"time"
 
 	"parley/internal/front/access/gate"
@@ -13,9 +15,9 @@ import (
 )
 
 const (
-	firstLookBack = 7 * 24 * time.Hour // for a built-in topic feed that the user has never seen
-	firstPause    = time.Second        // after a search that has failed
-	longestPause  = time.Minute
+	maxPages     = 40          // of one search, which passes matches that the user has seen
+	firstPause   = time.Second // after a search that has failed
+	longestPause = time.Minute
 )
 
 // Index is the search of a node, as in browser.Pool.
@@ -25,7 +27,7 @@ type Index interface {
 }
 
 // Counter finds the matches that users have missed. It makes one search at a time, so that many sign-ins leave room for
-// those that people wait for. Users learn only the number, so there is no read to record.
+// those that people wait for. Users learn no text, so there is no read to record.
 type Counter struct {
 	index  Index
 	logger *slog.Logger
@@ -82,16 +84,56 @@ func (c *Counter) search(ctx context.Context, user event.Principal, feed *Feed, 
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	st, query := c.index.State(), feed.Query
-	query.AsOf, query.Limit, query.NotBy = asOf, maxKept+1, user
-	query.PostedAfter = st.TopicFeedSeen(user, feed.ID)
-	if query.PostedAfter == 0 {
-		query.PostedAfter, query.From = 1, st.At()-event.Time(firstLookBack)
-	}
-	hits, err := c.index.FindMessages(ctx, query, gate.SearchableBy(st, user))
+	reader := ReaderOf(c.index.State(), user)
+	hits, err := c.newMatches(ctx, reader, feed, asOf, maxKept+1)
 	if part := (*gate.Incomplete)(nil); errors.As(err, &part) && !part.Behind {
 		c.logger.Info("the search for a topic feed has taken too long, so its count may be too low")
 		return hits, nil
 	}
 	return hits, err
+}
+
+// InRooms returns the ids of the new matches of a topic feed in some rooms, the newest first. Unlike Find, it does not
+// wait for other searches, and fails if the index is behind or too slow.
+func (c *Counter) InRooms(ctx context.Context, reader *Reader, feed *Feed, rooms []event.RoomID,
+) (map[event.RoomID][]uint64, error) {
+	isOther := func(room event.RoomID) bool {
+		return !reader.MayHaveNew(feed, room) || len(feed.Query.Rooms) > 0 && !slices.Contains(feed.Query.Rooms, room)
+	}
+	narrowed, found := *feed, map[event.RoomID][]uint64{}
+	for part := range slices.Chunk(slices.DeleteFunc(slices.Clone(rooms), isOther), chat.MaxJoinRooms) {
+		narrowed.Query.Rooms = part
+		hits, err := c.newMatches(ctx, reader, &narrowed, reader.st.Offset(), math.MaxInt)
+		if err != nil {
+			return nil, err
+		}
+		for _, hit := range hits {
+			found[hit.Room] = append(found[hit.Room], hit.MessageID)
+		}
+	}
+	return found, nil
+}
+
+// newMatches returns the newest of the new matches: up to a limit, and in each room as many as a mark can skip.
+func (c *Counter) newMatches(ctx context.Context, reader *Reader, feed *Feed, asOf event.Offset, limit int,
+) (found []search.Hit, err error) {
+	query := reader.NewQuery(feed)
+	query.AsOf, query.Limit = asOf, search.MaxMessages
+	perRoom, done := map[event.RoomID]int{}, map[event.RoomID]bool{}
+	isWanted := func(room event.RoomID) bool { return !done[room] && reader.MayHaveNew(feed, room) }
+	for range maxPages {
+		hits, err := c.index.FindMessages(ctx, query, isWanted)
+		for _, hit := range hits {
+			if !done[hit.Room] && reader.IsNew(feed, hit) {
+				found = append(found, hit)
+				perRoom[hit.Room]++
+			}
+			done[hit.Room] = hit.MessageID <= reader.room(hit.Room).firstUnseen || perRoom[hit.Room] >= chat.MaxSkipped
+			query.Before = hit.Offset
+		}
+		if err != nil || len(hits) < query.Limit || len(found) >= limit {
+			return found[:min(len(found), limit)], err
+		}
+	}
+	return found, &gate.Incomplete{}
 }

@@ -26,14 +26,21 @@ type Feed struct {
 	Version uint64              // changes with what the topic feed selects
 }
 
+// IsUrgent reports whether the new matches of the topic feed are urgent.
+func (f *Feed) IsUrgent() bool { return f.Notify || f.ID == event.TopicFeedImportant }
+
 // Stored returns all topic feeds of a user, the built-in ones first. These have no name.
 func Stored(st *chat.State, user event.Principal) []event.TopicFeed {
 	preferences := st.Preferences(user)
 	own, _ := st.Sidebar(user)
 	important := event.SavedSearch{Text: gate.OnlyImportant}
+	notifiesOfImportant := preferences.NotifyImportant
+	if st.Uses(event.Format07) { // until then, a user could not turn it off again
+		notifiesOfImportant = !preferences.MuteImportant
+	}
 	return append([]event.TopicFeed{
 		{ID: event.TopicFeedWords, Notify: !preferences.MuteWords},
-		{ID: event.TopicFeedImportant, Notify: preferences.NotifyImportant, Search: important},
+		{ID: event.TopicFeedImportant, Notify: notifiesOfImportant, Search: important},
 	}, own.TopicFeeds...)
 }
 

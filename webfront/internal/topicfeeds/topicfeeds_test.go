@@ -66,7 +66,7 @@ func TestUnseenNeedsASearchOnlyAfterManyDeletions(t *testing.T) {
 	}{{0, 490, 100, false}, {0, 450, 70, true}, {440, 450, 10, false}} {
 		var unseen Unseen
 		for offset := range event.Offset(500) {
-			unseen.Add(search.Hit{Offset: offset + 1})
+			unseen.Add(Match{Hit: search.Hit{Offset: offset + 1}})
 		}
 		needsSearch := unseen.Prune(c.seen, func(hit search.Hit) bool { return hit.Offset > c.goneAfter })
 		if needsSearch != c.needsSearch || unseen.Count() != c.count {

@@ -13,32 +13,61 @@ const (
 	maxKept  = maxCount + 20 // so that a few deletions need no search
 )
 
+// Match is a new match of a topic feed.
+type Match struct {
+	search.Hit
+	// OutOfLine says that the room does not show it in the order of its id: it is a folded reply, or a correction.
+	OutOfLine bool
+}
+
 // Unseen has the newest of the new matches of a topic feed. The zero value has none.
 type Unseen struct {
-	hits      []search.Hit // oldest first
+	matches   []Match      // oldest first
 	droppedTo event.Offset // there may be others up to here; 0: there are none
+	searching bool         // for those others
+	changes   uint64
 }
 
 // Add adds a match, unless it is there.
-func (u *Unseen) Add(hit search.Hit) {
-	byOffset := func(a, b search.Hit) int { return cmp.Compare(a.Offset, b.Offset) }
-	if i, found := slices.BinarySearchFunc(u.hits, hit, byOffset); !found {
-		u.hits = slices.Insert(u.hits, i, hit)
+func (u *Unseen) Add(match Match) {
+	byOffset := func(a, b Match) int { return cmp.Compare(a.Offset, b.Offset) }
+	i, found := slices.BinarySearchFunc(u.matches, match, byOffset)
+	if found {
+		return
 	}
-	if len(u.hits) > maxKept {
-		u.droppedTo = max(u.droppedTo, u.hits[0].Offset)
-		u.hits = slices.Delete(u.hits, 0, 1)
+	u.matches = slices.Insert(u.matches, i, match)
+	u.changes++
+	if len(u.matches) > maxKept {
+		u.droppedTo = max(u.droppedTo, u.matches[0].Offset)
+		u.matches = slices.Delete(u.matches, 0, 1)
 	}
 }
 
 // Prune removes the matches that are seen or gone. It reports, once, that only a search can tell the count now.
-func (u *Unseen) Prune(seen event.Offset, isGone func(search.Hit) bool) (needsSearch bool) {
-	u.hits = slices.DeleteFunc(u.hits, func(hit search.Hit) bool { return hit.Offset <= seen || isGone(hit) })
-	if len(u.hits) < maxCount {
+func (u *Unseen) Prune(seen event.Offset, isOver func(search.Hit) bool) (needsSearch bool) {
+	before := len(u.matches)
+	u.matches = slices.DeleteFunc(u.matches, func(m Match) bool { return m.Offset <= seen || isOver(m.Hit) })
+	if len(u.matches) < before {
+		u.changes++
+	}
+	if len(u.matches) < maxCount {
 		needsSearch, u.droppedTo = u.droppedTo > seen, 0
 	}
+	u.searching = u.searching || needsSearch
 	return needsSearch
 }
 
+// Searched notes that the result of a search has been added.
+func (u *Unseen) Searched() { u.searching = false }
+
 // Count returns the number of new matches, up to 100.
-func (u *Unseen) Count() int { return min(len(u.hits), maxCount) }
+func (u *Unseen) Count() int { return min(len(u.matches), maxCount) }
+
+// Matches returns the matches, the oldest first. The caller must not change them.
+func (u *Unseen) Matches() []Match { return u.matches }
+
+// HasMore reports whether there may be further new matches.
+func (u *Unseen) HasMore() bool { return u.droppedTo != 0 || u.searching }
+
+// Changes returns a number that grows whenever Matches changes.
+func (u *Unseen) Changes() uint64 { return u.changes }

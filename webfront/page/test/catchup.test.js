@@ -33,11 +33,11 @@ function desk(me = { ...alice, format_06: true }) {
   return { state, marks, rooms: [...state.rooms.values()] };
 }
 
-function recordRequests(t) {
+function recordRequests(t, answer) {
   const requests = [];
   t.mock.method(globalThis, "fetch", async (url, { body }) => {
     requests.push([url.replace("/chat/v1", ""), JSON.parse(body)]);
-    return Response.json({ rooms: [{ part: requests.length }] });
+    return Response.json(answer ?? { rooms: [{ part: requests.length }] });
   });
   return requests;
 }
@@ -63,7 +63,7 @@ test("all of 1,001 rooms are marked as they were at the click, and all are undon
   const { marks } = desk();
   const requests = recordRequests(t);
   const rooms = Array.from({ length: 1001 }, (_, i) => room({ id: "r" + i, last: 3 }));
-  const marked = marks.readAll(rooms, { keepMentions: true });
+  const marked = marks.readAll(rooms, { keepUrgent: true });
   rooms[1000].last = 4;
   assert.equal(await marked, true);
   await marks.undo();
@@ -78,11 +78,35 @@ test("all of 1,001 rooms are marked as they were at the click, and all are undon
 test("before the upgrade is finished, mentions are kept and threads are read, without undo", async (t) => {
   const { state, marks } = desk(alice);
   const requests = recordRequests(t);
-  assert.equal(await marks.readAll(state.known(["plain", "named", "replies"]), { keepMentions: true }), false);
+  assert.equal(await marks.readAll(state.known(["plain", "named", "replies"]), { keepUrgent: true }), false);
   assert.deepEqual(requests, [
     ["/read", { rooms: { plain: 3 } }],
     ["/rooms/named/read", { id: 3, skipped: [2], visit: true }],
     ["/rooms/replies/posts/1/thread", { read: 4 }],
+  ]);
+});
+
+test("topic feeds are marked up to the newest match that the tab knows, and Undo includes them", async (t) => {
+  const { state, marks } = desk({ ...alice, format_06: true, format_07: true });
+  const requests = recordRequests(t, { topic_feeds: { bonds: 5 } });
+  state.matches.take({ bonds: { rooms: { plain: [[2, 70]], named: [[1, 60]] } } }, false, () => false);
+  await marks.readAll(state.known(["plain"]), { topicFeeds: ["bonds", "empty"], keepUrgent: true });
+  await marks.undo();
+  assert.deepEqual(requests, [
+    ["/catch-up", { rooms: { plain: 3 }, keep_urgent: true }],
+    ["/catch-up", { topic_feeds: { bonds: 70 } }],
+    ["/catch-up/undo", { topic_feeds: { bonds: 5 } }],
+  ]);
+});
+
+test("in format 0.6, the tab itself names the urgent matches that are kept", async (t) => {
+  const { state, marks } = desk();
+  const requests = recordRequests(t);
+  state.matches.take({ important: { urgent: true, rooms: { plain: [[2, 70]] } } }, false, () => false);
+  await marks.readAll(state.known(["plain", "named"]), { keepUrgent: true });
+  assert.deepEqual(requests, [
+    ["/rooms/plain/read", { id: 3, skipped: [2], visit: true }],
+    ["/catch-up", { rooms: { named: 3 }, keep_mentions: true }],
   ]);
 });
 
@@ -111,7 +135,9 @@ test("an archived room stays in the list while replies are unread", () => {
 
 test("under the pointer, a new direct message moves no line", () => {
   const { state, rooms } = desk();
-  const order = keepOrder(roomRows(state, rooms), ["called", "plain", "named"]).map((waiting) => waiting.room.id);
+  const order = keepOrder(roomRows(state, rooms), ["called", "plain", "named"], (row) => row.room.id).map(
+    (waiting) => waiting.room.id,
+  );
   assert.deepEqual(order, ["called", "plain", "named", "direct", "replies"]);
 });
 

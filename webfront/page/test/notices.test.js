@@ -60,6 +60,28 @@ test("the worker shows what the page has read, and a deletion does not overtake 
   assert.deepEqual(shown, []);
 });
 
+test("a later message replaces only a notification that is not urgent, and an edit keeps its author", async () => {
+  const shown = new Map();
+  const { notices } = android({
+    showNotification: async (title, options) => shown.set(options.tag, { title, ...options }),
+    getNotifications: async ({ tag } = {}) => [...shown.values()].filter((notice) => !tag || notice.tag === tag),
+  });
+  localStorage.setItem(notices.key, "on");
+  for (const [id, name, urgent] of [
+    [1, "Ann", false],
+    [2, "Ben", true],
+    [3, "Cy", true],
+    [4, "Di", false],
+  ]) {
+    notices.heard({ room: "lobby", message: message(id) });
+    notices.notify({ room: "lobby", messages: [id], people: [{ name }], reason: "all", urgent });
+  }
+  notices.changed("lobby", [2], "edited");
+  await notices.done;
+  const bodies = [...shown.values()].map((notice) => notice.body);
+  assert.deepEqual(bodies.sort(), ["Ben: edited", "Cy: text 3", "Di: text 4"]);
+});
+
 test("each direct message alerts again, and a plain message of a room does not", async () => {
   const alerts = [];
   const showNotification = async (title, { renotify }) => alerts.push([title, renotify]);

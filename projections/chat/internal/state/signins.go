@@ -33,6 +33,9 @@ type SignedIn struct {
 	Push string `json:"-"`
 	// Status is what a SIP device has published.
 	Status event.DeviceStatus `json:"-"`
+	// StreamNode has said, in the event at StreamSince, that the browser has a stream there. See State.HasStream.
+	StreamNode  event.NodeID `json:"-"`
+	StreamSince event.Offset `json:"-"`
 
 	// Sealed is the encrypted refresh token of a single sign-on, or the encrypted hashes of a device password.
 	Sealed        string  `json:"-"`
@@ -95,6 +98,14 @@ func (x *SignedIn) code(c *wire.Coder) {
 	wire.Int(c, 25, &x.Renewal.Lease)
 	wire.Int(c, 26, &x.Renewal.Confirmed)
 	wire.Str(c, 27, &x.IssuedBy)
+	wire.Str(c, 28, &x.StreamNode)
+	wire.Uint(c, 29, &x.StreamSince)
+}
+
+// HasStream reports whether the browser of a sign-in has an open stream. A stream ends with the run of its node.
+func (s *State) HasStream(in *SignedIn) bool {
+	node := s.NodeTable.Get(in.StreamNode)
+	return node != nil && node.Alive && node.Since < in.StreamSince
 }
 
 // SignInIDOf returns the id of a sign-in for a random number.
@@ -147,7 +158,10 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 		}
 	case *event.StatusPublished:
 		if in, ok := s.SignIn(e.By, v.SignIn); ok {
-			in.Status = v.Status
+			in.Status, in.StreamNode, in.StreamSince = v.Status, v.Node, 0
+			if v.Node != "" {
+				in.StreamSince = e.Offset
+			}
 			s.signIns.Put(save, &in)
 		}
 	case *event.PasswordLinkIssued:

@@ -38,11 +38,12 @@ func (r *fieldReader) text() string {
 }
 
 // texts returns the packed strings. The id and the type of client come first, for idAndDoor.
-func (x *SignedIn) texts() [15]*string {
+func (x *SignedIn) texts() [16]*string {
 	return [...]*string{
 		(*string)(&x.SignIn), (*string)(&x.Door), &x.Scheme, (*string)(&x.Endpoint), (*string)(&x.ForRoom),
 		&x.Address, &x.Client, (*string)(&x.Node), &x.Proof, &x.Push, (*string)(&x.Status.Chosen),
 		(*string)(&x.Status.Detected), &x.Sealed, &x.Renewal.Session, (*string)(&x.IssuedBy),
+		(*string)(&x.StreamNode),
 	}
 }
 
@@ -67,6 +68,7 @@ func (x *SignedIn) pack() packedSignIn {
 	}
 	fields = binary.AppendUvarint(fields, uint64(x.Offset))
 	fields = binary.AppendUvarint(fields, x.Renewal.RefreshSeconds)
+	fields = binary.AppendUvarint(fields, uint64(x.StreamSince))
 	fields = appendFlag(appendFlag(fields, x.SecondFactor), x.NeedsProvider)
 	return packedSignIn{fieldReader(fields), x.SHA256}
 }
@@ -80,6 +82,7 @@ func (p packedSignIn) unpack(user event.Principal) (x SignedIn) {
 		*at = event.Time(p.fields.number())
 	}
 	x.Offset, x.Renewal.RefreshSeconds = event.Offset(p.fields.number()), p.fields.number()
+	x.StreamSince = event.Offset(p.fields.number())
 	x.SecondFactor, x.NeedsProvider = p.fields.number() != 0, p.fields.number() != 0
 	return x
 }

@@ -9,11 +9,13 @@ import (
 	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 	"parley/webfront/internal/notify"
+	"parley/webfront/internal/topicfeeds"
 )
 
 // notification is the event that tells a page to show one. It has no text: the page reads the message, which is recorded.
 func notification(st *chat.State, e *event.Envelope, id uint64, why notify.Reason) Told {
-	return Told{Type: "notify", Room: e.Room, People: senderOf(st, e), Messages: []uint64{id}, Reason: string(why)}
+	return Told{Type: "notify", Room: e.Room, People: senderOf(st, e), Messages: []uint64{id}, Reason: string(why),
+		Urgent: why.IsUrgent()}
 }
 
 // senderOf returns Told.People for an event about a new message: its author, with the message's label.
@@ -22,36 +24,41 @@ func senderOf(st *chat.State, e *event.Envelope) []view.Person {
 	return []view.Person{view.SenderOf(st, e.By, e.At, isPost && posted.ByBot())}
 }
 
-// wanted returns the event for the newest of some new messages of a room that the user wants to be told of, if any. Mentions have
-// their own.
-func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) []Told {
+// wanted returns the events for those of some new messages of a room that the user wants to be told of: the urgent
+// ones, and the newest. Mentions have their own.
+func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) (out []Told) {
 	if !p.hasCompiled {
 		p.compileFeeds(st)
 	}
-	if r, _ := st.Room(room); len(p.notifying) == 0 && st.Notify(&r, p.user) != event.NotifyAll {
+	if r, _ := st.Room(room); !slices.ContainsFunc(posts, p.matchesNotifying) && st.Notify(&r, p.user) != event.NotifyAll {
 		return nil // as for nearly all readers of a large room
 	}
 	r, _ := st.Room(room) // this copy is allocated
-	wish := notify.WishOf(st, &r, p.user, heard)
+	wish, notified := notify.WishOf(st, &r, p.user, heard), p.notified[room]
+	var chosen notify.Choice
 	for _, n := range slices.Backward(posts) {
 		m := n.News.(*notices.Posted)
 		id := m.Message.MessageID
-		if id <= p.notified[room] || m.Event.By == p.user || m.Message.Replaces.Any() {
+		if id <= notified || m.Event.By == p.user || m.Message.Replaces.Any() {
 			continue
 		}
 		why, topicFeed := wish.Of(p.notifying, n.Prepared)
-		if !why.Covers(m.Message) {
+		if !why.Covers(m.Message) || !chosen.Takes(why) {
 			continue
 		}
-		p.noteNotified(room, id)
-		if slices.Contains(p.mentions[room], id) {
-			return nil
+		p.noteNotified(room, max(id, p.notified[room]))
+		if !slices.Contains(p.mentions[room], id) {
+			t := notification(st, m.Event, id, why)
+			t.TopicFeed = topicFeed
+			out = append(out, t)
 		}
-		t := notification(st, m.Event, id, why)
-		t.TopicFeed = topicFeed
-		return []Told{t}
 	}
-	return nil
+	slices.Reverse(out)
+	return out
+}
+
+func (p *Stream) matchesNotifying(n *hub.Notice) bool {
+	return slices.ContainsFunc(p.notifying, func(feed *topicfeeds.Feed) bool { return feed.Matches(n.Prepared()) })
 }
 
 func (p *Stream) noteNotified(room event.RoomID, id uint64) {

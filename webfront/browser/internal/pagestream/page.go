@@ -97,6 +97,12 @@ type Told struct {
 	Matches   []Match        `json:"matches,omitempty"`
 	Counts    map[string]int `json:"counts,omitzero"`      // by topic feed, up to 100
 	TopicFeed string         `json:"topic_feed,omitempty"` // with notify
+	Urgent    bool           `json:"urgent,omitempty"`     // with notify: no later notification may replace this one
+
+	// New comes with topic_counts, for the topic feeds whose new matches or position have changed.
+	New map[string]NewMatches `json:"new,omitempty"`
+	// Counting comes with topic_counts while the matches from before the stream are still missing.
+	Counting bool `json:"counting,omitempty"`
 }
 
 // frame returns an event in the form of the stream (HTML standard, Server-sent events). Its id is the offset in the log.
@@ -185,9 +191,12 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 	case *hub.ThreadsMoved:
 		own = p.threadsMoved(st)
 	case *hub.Marked:
-		own = p.marked(st, news)
+		own = append(p.marked(st, news), p.countMarked(st, news)...)
 	case *notices.Posted:
 		out = slices.Clip(p.posted(st, n, news))
+		for _, counts := range p.countHeard(st, n, news) {
+			out = append(frame(n.Offset, &counts), out...)
+		}
 		own = append(p.listAfterPost(st, n.Room), p.wanted(st, n.Room, true, n)...)
 	case *hub.Searched:
 		for _, hit := range news.Hits {
@@ -201,6 +210,8 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		own = []Told{{Type: "me", Me: new(view.MeOf(st, p.user))}}
 		if p.compileFeeds(st) {
 			own = append(own, Told{Type: "topic_stale"})
+		} else if p.live != nil && len(p.live.feeds) > 0 { // others may be urgent now
+			own = append(own, p.changedCounts(st)...)
 		}
 		if slices.Contains(p.observed, p.user) { // one's own do not disturb shows at once
 			own = append(own, p.presenceOf(st, p.observed)...)
@@ -212,7 +223,9 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 	case *hub.PresenceDue:
 		own = p.presenceOf(st, news.People)
 	case *hub.Digest:
-		own = append(p.digest(st, news), p.topicFeeds(st, news)...)
+		rooms := p.digest(st, news)
+		counts, matches := p.topicFeeds(st, news)
+		own = slices.Concat(counts, rooms, matches)
 	default:
 		return p.shared(st, n)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 	"parley/projections/notices"
 	"parley/search"
 	"parley/webfront/browser/internal/view"
@@ -41,8 +41,13 @@ type liveFeeds struct {
 
 	feeds  []*topicfeeds.Feed
 	unseen map[uint64]*topicfeeds.Unseen // by Feed.Version
-	told   map[string]int                // the last counts
 
+	positions map[string]event.Offset // at the last look, by Feed.ID
+
+	told        map[string]feedStamp // by Feed.ID
+	toldCounted bool
+
+	hasCounted bool // a search has found the matches from before the stream
 	needsCount bool
 	mayCount   bool                   // false in the first digest, while the tab may load its first messages
 	counting   chan topicfeeds.Missed // nil: no count is under way
@@ -51,7 +56,8 @@ type liveFeeds struct {
 
 // ShowTopicFeeds makes the stream tell matches and counts. Call it before the first event is sent.
 func (p *Stream) ShowTopicFeeds(counter *topicfeeds.Counter, pool gate.Pool, endpoint event.Endpoint) {
-	p.live = &liveFeeds{counter: counter, gate: gate.For(pool, chat.Origin{By: p.user}), endpoint: endpoint}
+	p.live = &liveFeeds{counter: counter, gate: gate.For(pool, chat.Origin{By: p.user}), endpoint: endpoint,
+		positions: map[string]event.Offset{}}
 	p.compileFeeds(pool.State())
 }
 
@@ -81,20 +87,21 @@ func (p *Stream) compileFeeds(st *chat.State) (changed bool) {
 	return changed
 }
 
-// topicFeeds returns the events of a digest for topic feeds. They must follow those of revised.
-func (p *Stream) topicFeeds(st *chat.State, d *hub.Digest) (out []Told) {
+// topicFeeds returns the events of a digest for topic feeds. The counts must go before those of digest, so that a read
+// marker passes no unknown match, and the others must follow them.
+func (p *Stream) topicFeeds(st *chat.State, d *hub.Digest) (counts, out []Told) {
 	live := p.live
 	if live == nil || len(live.feeds) == 0 {
-		return nil
+		return nil, nil
 	}
 	live.lookUpErr = nil
 	if (d.Renamed || d.Any) && p.compileFeeds(st) || p.namesRenamedRoom(d) {
 		out = append(out, Told{Type: "me", Me: new(view.MeOf(st, p.user))}) // queries have today's names
 	}
 	isStale := d.Any || d.Rights || d.Renamed && len(out) > 0
-	hasCounted := p.takeCount(st)
+	p.takeCount(st)
 	out = append(out, p.matches(st, d.Candidates)...)
-	counts := p.prune(st, d)
+	p.pruneDigest(st, d)
 	if live.lookUpErr != nil && p.ctx.Err() == nil {
 		p.reader.Logger.Warn("the history cannot be read, so a page loads its topic feeds again",
 			slog.String("error", live.lookUpErr.Error()))
@@ -104,12 +111,8 @@ func (p *Stream) topicFeeds(st *chat.State, d *hub.Digest) (out []Told) {
 		live.needsCount = true
 		out = append(out, Told{Type: "topic_stale"})
 	}
-	if !maps.Equal(counts, live.told) || hasCounted && live.told == nil {
-		live.told = counts
-		out = append(out, Told{Type: "topic_counts", Counts: counts})
-	}
 	p.beginCount()
-	return out
+	return p.changedCounts(st), out
 }
 
 // namesRenamedRoom reports whether a topic feed names a room that has got another name.
@@ -145,29 +148,37 @@ func (p *Stream) beginCount() {
 	}()
 }
 
-// takeCount adds the missed matches, and reports whether they have been found.
-func (p *Stream) takeCount(st *chat.State) bool {
+// takeCount adds the missed matches, if they have been found.
+func (p *Stream) takeCount(st *chat.State) {
 	live := p.live
 	if len(live.counting) == 0 {
-		return false
+		return
 	}
-	missed := <-live.counting
+	missed, reader := <-live.counting, topicfeeds.ReaderOf(st, p.user)
 	live.counting = nil
-	for version, unseen := range live.unseen {
-		for _, hit := range missed[version] {
-			if isThere, isOwn := p.lookUp(st, hit); isThere && !isOwn {
-				unseen.Add(hit)
-			}
+	for _, feed := range live.feeds {
+		for _, hit := range missed[feed.Version] {
+			p.addIfNew(st, reader, feed, hit, p.lookUp(st, hit))
 		}
+		live.unseen[feed.Version].Searched()
 	}
-	return true
+	live.hasCounted = live.hasCounted || live.lookUpErr == nil
 }
 
-// lookUp reports whether the user's search would still find a match, and whether the user wrote it. It watches the
-// room first, so that digests tell of any later change.
-func (p *Stream) lookUp(st *chat.State, hit search.Hit) (isThere, isOwn bool) {
+// addIfNew counts a match. m is its message, or nil.
+func (p *Stream) addIfNew(
+	st *chat.State, reader *topicfeeds.Reader, feed *topicfeeds.Feed, hit search.Hit, m *history.Message,
+) {
+	if m != nil && !st.Wrote(p.user, m.By, m.At) && reader.IsNew(feed, hit) {
+		p.live.unseen[feed.Version].Add(topicfeeds.Match{Hit: hit, OutOfLine: m.Folded() || m.Replaces.Any()})
+	}
+}
+
+// lookUp returns the message of a match, or nil if the user's search would no longer find it. It watches the room
+// first, so that digests tell of any later change.
+func (p *Stream) lookUp(st *chat.State, hit search.Hit) *history.Message {
 	if p.live.lookUpErr != nil || !gate.Searchable(st, hit.Room, p.user) {
-		return false, false
+		return nil
 	}
 	if !p.searched[hit.Room] {
 		p.searched[hit.Room] = true
@@ -177,7 +188,10 @@ func (p *Stream) lookUp(st *chat.State, hit search.Hit) (isThere, isOwn bool) {
 	defer cancel()
 	m, err := p.live.gate.About(ctx, hit.Room, hit.MessageID)
 	p.live.lookUpErr = err
-	return gate.Findable(m), m != nil && st.Wrote(p.user, m.By, m.At)
+	if !gate.Findable(m) {
+		return nil
+	}
+	return m
 }
 
 // matches returns the events for those of some new messages that match, and counts them.
@@ -211,17 +225,20 @@ func (p *Stream) match(st *chat.State, n *hub.Notice) (Match, bool) {
 	}
 	posted := n.News.(*notices.Posted).Message
 	hit := search.Hit{Offset: n.Offset, Room: n.Room, MessageID: posted.MessageID}
-	isThere, isOwn := p.lookUp(st, hit)
-	if !isThere {
+	reader := topicfeeds.ReaderOf(st, p.user)
+	feeds = slices.DeleteFunc(feeds, func(feed *topicfeeds.Feed) bool { return !reader.Covers(feed, n.Room) })
+	if len(feeds) == 0 {
+		return Match{}, false
+	}
+	m := p.lookUp(st, hit)
+	if m == nil {
 		return Match{}, false
 	}
 	match := Match{Room: n.Room, Message: posted.MessageID, Offset: n.Offset,
 		Original: cmp.Or(posted.Replaces.Original(), posted.MessageID)}
 	for _, feed := range feeds {
 		match.TopicFeeds = append(match.TopicFeeds, feed.ID)
-		if !isOwn {
-			p.live.unseen[feed.Version].Add(hit)
-		}
+		p.addIfNew(st, reader, feed, hit, m)
 	}
 	if !posted.Replaces.Any() && p.hasReceived(st, n) {
 		room, _ := st.Room(n.Room)
@@ -240,32 +257,4 @@ func (p *Stream) hasReceived(st *chat.State, n *hub.Notice) bool {
 		}
 	}
 	return false
-}
-
-// prune forgets the matches that are seen or gone, and returns the counts that are not 0.
-func (p *Stream) prune(st *chat.State, d *hub.Digest) map[string]int {
-	revisedFrom := map[event.RoomID]uint64{}
-	for _, g := range d.Grown {
-		if g.Revised != 0 {
-			revisedFrom[g.Room] = g.Revised
-		}
-	}
-	isGone := func(hit search.Hit) bool {
-		if from, isRevised := revisedFrom[hit.Room]; isRevised && hit.MessageID >= from {
-			isThere, _ := p.lookUp(st, hit)
-			return !isThere
-		}
-		return !p.searched[hit.Room] // the user has lost the room
-	}
-	counts := map[string]int{}
-	for _, feed := range p.live.feeds {
-		unseen := p.live.unseen[feed.Version]
-		if unseen.Prune(st.TopicFeedSeen(p.user, feed.ID), isGone) {
-			p.live.needsCount = true
-		}
-		if unseen.Count() > 0 {
-			counts[feed.ID] = unseen.Count()
-		}
-	}
-	return counts
 }

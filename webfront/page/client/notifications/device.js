@@ -3,7 +3,10 @@
 import { ask } from "../server/api.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {{room: string, message: number, thread?: number}} Place */
+/** @typedef {{room: string, message: number, thread?: number, urgent?: boolean, by?: string}} Place */
+
+/** @param {Place} place A notification replaces the one with its tag. worker.js has the same rule. */
+const tagOf = ({ room, message, urgent }) => (urgent ? `${room}/${message}` : room);
 
 const script = () =>
   "/worker.js?" +
@@ -18,7 +21,7 @@ export const permission = () => globalThis.Notification?.permission ?? "denied";
 export class Device {
   /** @type {Promise<ServiceWorkerRegistration | undefined> | undefined} */
   #worker;
-  /** @type {Map<string, Notification>} by room, those that the worker did not show */
+  /** @type {Map<string, Notification>} by tag, those that the worker did not show */
   #own = new Map();
 
   /** @param {(place: Place) => void} clicked @param {AbortSignal} signal */
@@ -39,18 +42,19 @@ export class Device {
   }
 
   /**
-   * show shows a notification in the place of the room's last one. Phones leave that to the worker.
+   * show shows a notification in the place of the room's last one that is not urgent. Phones leave that to the worker.
    * @param {string} title @param {string} body @param {Place} data @param {boolean} renotify with a sound, also if it replaces one
    */
   async show(title, body, data, renotify) {
-    const options = { body, tag: data.room, data, renotify, icon: new URL("../icon-192.png", import.meta.url).href };
+    const tag = tagOf(data);
+    const options = { body, tag, data, renotify, icon: new URL("../icon-192.png", import.meta.url).href };
     const worker = await this.worker();
     const shown = await worker?.showNotification(title, options).then(
       () => true,
       () => false,
     );
-    const sameRoom = (await worker?.getNotifications({ tag: data.room })) ?? [];
-    sameRoom.slice(0, -1).forEach((earlier) => earlier.close()); // Safari does not replace them
+    const sameTag = (await worker?.getNotifications({ tag })) ?? [];
+    sameTag.slice(0, -1).forEach((earlier) => earlier.close()); // Safari does not replace them
     if (!shown) {
       const notice = new Notification(title, options);
       notice.addEventListener("click", () => {
@@ -58,8 +62,8 @@ export class Device {
         notice.close();
         this.clicked(data);
       });
-      notice.addEventListener("close", () => this.#own.get(data.room) === notice && this.#own.delete(data.room));
-      this.#own.set(data.room, Object.defineProperty(notice, "data", { value: data })); // Safari keeps no data
+      notice.addEventListener("close", () => this.#own.get(tag) === notice && this.#own.delete(tag));
+      this.#own.set(tag, Object.defineProperty(notice, "data", { value: data })); // Safari keeps no data
     }
   }
 
@@ -83,7 +87,7 @@ export class Device {
   /** @param {Notification} notice */
   close(notice) {
     notice.close();
-    this.#own.delete(notice.data.room);
+    this.#own.delete(tagOf(notice.data));
   }
 
   /** subscribe gives the sign-in a subscription, and reports whether the pool has Web Push. */

@@ -5,7 +5,7 @@ import { markedName } from "../people/partners.js";
 import { ask, fetchRoom, roomPath } from "../server/api.js";
 import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
-import { isRead } from "../reading/unread.js";
+import { announcement, wasSeen } from "../reading/summary.js";
 import { say } from "../languages/words.js";
 import { topicFeedName } from "../topicfeeds/naming.js";
 import { userIsWatching } from "../reading/watching.js";
@@ -16,15 +16,15 @@ const claimLasts = 10_000; // milliseconds, within which all tabs have heard of 
 
 /**
  * claim reports whether this is the first of the browser's tabs and windows to deal with a message.
- * @param {string} room @param {number} message @returns {Promise<boolean>}
+ * @param {"notice" | "sound"} task @param {string} room @param {number} message @returns {Promise<boolean>}
  */
-function claim(room, message) {
+function claim(task, room, message) {
   return new Promise((answer) => {
     const hold = async (/** @type {Lock | null} */ lock) => {
       answer(lock !== null);
       await (lock && new Promise((release) => setTimeout(release, claimLasts)));
     };
-    const held = navigator.locks?.request(`parley notice ${room} ${message}`, { ifAvailable: true }, hold);
+    const held = navigator.locks?.request(`parley ${task} ${room} ${message}`, { ifAvailable: true }, hold);
     Promise.allSettled([held]).then(() => answer(true)); // without locks, each tab is the first
   });
 }
@@ -35,8 +35,10 @@ export class Notices {
   done = Promise.resolve();
   /** @type {Told | null} the last message that came with its text */
   #heard = null;
-  /** @type {Map<string, {message: number, by: string}>} the last notification of each room */
+  /** @type {Map<string, number>} the message of each room's last notification that is not urgent */
   #last = new Map();
+  /** @type {Set<string>} the tags of the notifications whose messages the page has counted as urgent */
+  #counted = new Set();
   #looking = false;
 
   /** @param {import("../shell/chat.js").Chat} chat @param {AbortSignal} signal ends with the sign-in */
@@ -58,6 +60,19 @@ export class Notices {
 
   get on() {
     return Boolean(localStorage.getItem(this.key) ?? this.chat.drafts.read("notices")) && permission() === "granted";
+  }
+
+  /** hasSound says whether urgent messages sound in this browser. */
+  get hasSound() {
+    return Boolean(localStorage.getItem(this.key + " sound"));
+  }
+
+  set hasSound(on) {
+    localStorage.setItem(this.key + " sound", on ? "on" : "");
+  }
+
+  playSound() {
+    import("./sound.js").then((sound) => sound.playSound()).catch(() => {}); // the page shows the message anyway
   }
 
   /** @param {() => unknown} job may fail: the list of rooms has the message anyway */
@@ -93,25 +108,35 @@ export class Notices {
   }
 
   /** @param {Told} t says that the user wants to be told of a message */
-  notify({ room, messages: [message], people: [by], reason, topic_feed }) {
+  notify({ room, messages: [message], people: [by], reason, topic_feed, urgent = reason === "mention" }) {
     const { state, conversation, thread, topicFeeds } = this.chat;
     const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
     const showsInRoom = conversation.showsNewest && !heard?.in_thread;
-    const inView = room === state.current && userIsWatching() && (showsInRoom || thread.includes(heard));
-    if (!this.on || inView || this.#last.get(room)?.message === message) {
+    const inRoom = room === state.current && (showsInRoom || thread.includes(heard));
+    const inView = (inRoom || (topic_feed !== undefined && topic_feed === topicFeeds.watched)) && userIsWatching();
+    const { shows, alerts, sounds } = announcement(
+      { urgent, reason, direct: state.rooms.get(room)?.direct },
+      { inView, notifications: this.on, sound: this.hasSound },
+    );
+    if (inView && !inRoom) {
+      claim("notice", room, message); // so that no other window notifies of it
+      claim("sound", room, message);
+    }
+    if (sounds) {
+      claim("sound", room, message).then((isFirst) => isFirst && this.playSound());
+    }
+    if (!shows || this.#last.get(room) === message) {
       return;
     }
-    if (topic_feed && topic_feed === topicFeeds.watched && userIsWatching()) {
-      claim(room, message); // so that no other window notifies of it
-      return;
+    if (!urgent) {
+      this.#last.set(room, message);
     }
-    this.#last.set(room, { message, by: by.name });
     const show = async () => {
-      const earlier = (await this.device.shown()).find((n) => n.data.room === room);
-      if (this.#last.get(room)?.message !== message || earlier?.data.message === message) {
+      const isShown = (await this.device.shown()).some(({ data }) => data.room === room && data.message === message);
+      if (isShown || (!urgent && this.#last.get(room) !== message)) {
         return;
       }
-      if (!(await claim(room, message))) {
+      if (!(await claim("notice", room, message))) {
         return; // without a service worker, a window cannot see the notifications of the others
       }
       const title = await this.#title(room, reason === "topic_feed" ? topicFeeds.find(topic_feed) : undefined);
@@ -120,9 +145,8 @@ export class Notices {
       const text = m && [m.title, excerpt(m), ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
       const body = markedName(by) + ": " + (text || say("New message"));
       if (!this.signal.aborted && !m?.withdrawn) {
-        const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
         const place = { room, message: m?.replaces ?? m?.id ?? message, ...(m?.in_thread && { thread: m.thread }) };
-        await this.device.show(title, body, place, alerts);
+        await this.device.show(title, body, { ...place, urgent, by: markedName(by) }, alerts);
       }
     };
     this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns
@@ -141,35 +165,47 @@ export class Notices {
   changed(room, messages, text) {
     const concerns = (/** @type {Notification} */ n) =>
       n.data.room === room && (messages?.includes(n.data.message) ?? true);
-    const by = this.#last.get(room)?.by;
-    if (!text || !by) {
-      this.#close(concerns);
-      return;
-    }
     this.#then(async () => {
-      const notice = (await this.device.shown()).find(concerns);
-      await (notice && this.device.show(notice.title, by + ": " + text, notice.data, false));
+      for (const notice of (await this.device.shown()).filter(concerns)) {
+        if (text && notice.data.by) {
+          await this.device.show(notice.title, notice.data.by + ": " + text, notice.data, false);
+        } else {
+          this.device.close(notice);
+        }
+      }
     });
   }
 
-  /**
-   * read takes notifications away whose messages were read. A thread that the user does not follow has no unread
-   * replies, so what this tab has shown of it stays.
-   */
+  /** read takes notifications away whose messages were seen. */
   read() {
-    const { rooms, mentions, threads } = this.chat.state;
     if (!this.#looking && this.on) {
       this.#looking = true;
       this.#then(() => (this.#looking = false));
-      this.#close(({ data }) => {
-        const room = rooms.get(data.room);
-        const read = data.thread
-          ? (threads.follows(data.room, data.thread) || data.message !== this.#last.get(data.room)?.message) &&
-            !threads.isUnread(data.room, data.thread, data.message)
-          : room !== undefined && isRead(room, data.message);
-        return read && !mentions.get(data.room)?.includes(data.message);
-      });
+      this.#close((notice) => this.#isOver(notice));
     }
+  }
+
+  /**
+   * isOver ends the notification of an urgent message when the page no longer counts it. A
+   * thread that the user does not follow has no unread replies, so what this tab has shown of it stays.
+   * @param {Notification} notice
+   */
+  #isOver({ data, tag }) {
+    const { state } = this.chat;
+    if (state.urgentIn(data.room).includes(data.message)) {
+      if (data.urgent) {
+        this.#counted.add(tag);
+      }
+      return false;
+    }
+    if (data.urgent && state.matches.counting) {
+      return false;
+    }
+    if (this.#counted.delete(tag)) {
+      return true;
+    }
+    const isUnfollowed = data.thread && !state.threads.follows(data.room, data.thread);
+    return !(isUnfollowed && data.message === this.#last.get(data.room)) && wasSeen(state, data);
   }
 
   /** @param {(notice: Notification) => boolean} which */

@@ -1,106 +1,13 @@
-// The forms in which users choose what they are told of.
+// Opens the forms in which users choose what they are told of. Their code is loaded on demand.
 
-import { choices, form, prefer } from "../account/forms.js";
-import { permission } from "./device.js";
-import { button, el } from "../base/dom.js";
-import { icon } from "../base/icons.js";
-import { iconButton, toast } from "../base/parts.js";
-import { say } from "../languages/words.js";
+import { onDemand } from "../shell/ondemand.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat */
 
-const levels = () => ({ all: say("Every message"), mentions: say("Mentions and my words"), none: say("Nothing") });
-
 /** @param {Chat} chat */
-function inBrowser({ notices }) {
-  const box = el("input", { type: "checkbox", checked: notices.on });
-  const view = el("label", { class: "check" }, box, " ", say("Show notifications in this browser"));
-  const save = async () => {
-    answered();
-    const said = box.checked !== notices.on && (await notices.turn(box.checked));
-    if (said) {
-      toast(said);
-    }
-  };
-  return { view, save };
-}
-
-/** @param {import("../server/api.js").Me} me */
-export function myWordsField(me) {
-  const words = el("input", {
-    id: "words",
-    dir: "auto",
-    value: me.preferences?.words?.join(", ") ?? "",
-    autocomplete: "off",
-    "aria-describedby": "wordhint",
-  });
-  const hint = el(
-    "small",
-    { id: "wordhint" },
-    say("Whole words or phrases, separated by commas. They notify you in all your rooms that are not muted."),
-  );
-  const view = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
-  return { view, value: () => words.value.split(/[,،、，]/u) };
-}
-
-/** @param {Chat} chat */
-export function chooseNotifications(chat) {
-  const now = chat.state.me.preferences ?? {};
-  const here = inBrowser(chat);
-  const level = choices(say("In my rooms, tell me of"), "level", levels(), now.notify ?? "mentions");
-  const words = myWordsField(chat.state.me);
-  const note = say(
-    "This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.",
-  );
-  const { email, format_05 } = chat.state.me;
-  const byMail = el("input", { type: "checkbox", checked: !now.no_mail });
-  const mailLabel = say("Send a mail to {0} when I miss a mention or a direct message", email ?? "");
-  const mail = chat.offer.missed_mail && email && format_05 && el("label", { class: "check" }, byMail, " ", mailLabel);
-  form(say("Notifications"), [here.view, mail, level.view, words.view, el("p", { class: "dim" }, note)], () => {
-    const chosen = { notify: level.value(), words: words.value() };
-    return Promise.all([here.save(), prefer(chat.state, { ...chosen, ...(mail && { no_mail: !byMail.checked }) })]);
-  });
-}
+export const chooseNotifications = (chat) =>
+  onDemand(import("./notificationforms.js"), (forms) => forms.chooseNotifications(chat));
 
 /** @param {Chat} chat @param {import("../server/api.js").Room} room */
-export function roomNotifications(chat, room) {
-  const usual = /** @type {"all"} */ (room.direct ? "all" : (chat.state.me.preferences?.notify ?? "mentions"));
-  const level = choices(
-    say("In this room, tell me of"),
-    "level",
-    { "": say("As usual: {0}", levels()[usual]), ...levels() },
-    room.notify ?? "",
-  );
-  const here = chat.notices.on ? null : inBrowser(chat);
-  form(say("Notifications"), [level.view, here?.view], () =>
-    Promise.all([here?.save(), chat.marks.set(room.id, { notify: level.value() })]),
-  );
-}
-
-const unasked = () => permission() !== "denied" && !localStorage.getItem("parley offered");
-
-function answered() {
-  localStorage.setItem("parley offered", "yes");
-  document.querySelector("nav .offer")?.remove();
-}
-
-/**
- * offerNotifications returns a line for the side bar, until the user has answered it in this browser.
- * @param {Chat} chat
- */
-export function offerNotifications(chat) {
-  if (chat.notices.on || !unasked()) {
-    return "";
-  }
-  const end = () => {
-    answered();
-    /** @type {HTMLElement | null} */ (document.querySelector(".account > button"))?.focus();
-  };
-  const accept = () => {
-    end();
-    chat.notices.turn(true).then(toast, (e) => toast(e.message));
-  };
-  const yes = button(say("Turn on notifications"), accept, { class: "entry" });
-  yes.prepend(icon("bell"));
-  return el("div", { class: "offer" }, yes, iconButton("close", say("Not now"), end, { class: "plain" }));
-}
+export const roomNotifications = (chat, room) =>
+  onDemand(import("./notificationforms.js"), (forms) => forms.roomNotifications(chat, room));

@@ -23,7 +23,8 @@ async function replace(title, options) {
 /**
  * show reads the message that a push names. If it cannot, as outside the company's network, it only says that there is one: browsers
  * end a subscription whose pushes show nothing.
- * @param {{room: string, message: number, approval?: number, reports?: boolean, signed_out?: boolean}} data
+ * @param {{room: string, message: number, urgent?: boolean, approval?: number, reports?: boolean,
+ *   signed_out?: boolean}} data
  */
 async function show(data) {
   const { registration } = worker;
@@ -38,7 +39,7 @@ async function show(data) {
   if (data.reports) {
     return replace(location.hostname, { body: "Items wait for your review in the console.", tag: "reports", data });
   }
-  const tag = data.room;
+  const tag = data.urgent ? `${data.room}/${data.message}` : data.room; // nothing replaces an urgent one
   const shown = (await registration.getNotifications({ tag })).at(-1);
   if (shown?.data?.message >= data.message) {
     return replace(shown.title, { body: shown.body, tag, data: shown.data }); // an open page was faster

@@ -1,14 +1,15 @@
 // What the user does with rooms, and tells the server for all devices: reading, joining, leaving, muting.
 
 import { ask, roomPath } from "../server/api.js";
-import { newestKnown } from "./catchup.js";
+import { newestKnown, newestMatches } from "./catchup.js";
 import { toast } from "../base/parts.js";
-import { firstUnreadIds } from "./unread.js";
+import { firstUnreadIds, isRead } from "./unread.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
 const retryAfter = 2000; // milliseconds, if the server was busy
 const maxSeen = 500; // of the messages after a read marker, the server keeps so many
+const maxRemembered = 4 * maxSeen; // of the messages that were in view in a room; the server knows of older ones
 
 /**
  * readEvery returns the milliseconds between two read marks of a room. Each mark is an event, and in a busy room everybody sets
@@ -23,14 +24,18 @@ export const failed = (e) => toast(e instanceof Error ? e.message : String(e));
 export class Marks {
   /** @type {Map<string, {timer: number, at: number, told: string, sent?: Promise<unknown>}>} what the server was told: the last message that was read, and skipped mentions */
   #told = new Map();
-  /** @type {Map<string, Set<number>>} mentions that were in view, by room: the server may not know it yet */
+  /** @type {Map<string, Set<number>>} mentions and matches that were in view, by room: the server may not know it yet */
   #seen = new Map();
-  /** @type {Map<string, number[]>} messages after the read marker that were in view, until the server is told */
+  /** @type {Map<string, number[]>} messages that were in view, until the server is told */
   #unreported = new Map();
   /** @type {Map<string, Set<number>>} mentions that this tab has heard of after its read marker had passed them */
   #late = new Map();
   /** @type {Map<string, number>} the newest message of each room that the stream has told of */
   #streamed = new Map();
+  /** @type {Map<string, number>} while the server counts new matches: where each read marker has to wait */
+  #firstUnshown = new Map();
+  /** @type {Map<string, number>} the read markers of the rooms that are not the user's */
+  #visited = new Map();
   /** @type {import("./catchup.js").Undo[][]} for each readAll the requests that undo it, the newest last */
   #undo = [];
   held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
@@ -54,9 +59,8 @@ export class Marks {
     }
     const more = upTo > room.read;
     room.read = Math.max(room.read, upTo);
-    const marked = this.#told.has(room.id);
-    // A visit leaves no mark, unless it was for a mention. Elsewhere the first mark tells that what comes later is new.
-    if (room.visitor ? more && marked : more || (room.read >= room.last && !marked)) {
+    // A visit marks only what saw reports. Elsewhere the first mark tells that what comes later is new.
+    if (!room.visitor && (more || (room.read >= room.last && !this.#told.has(room.id)))) {
       this.tell(room.id);
     }
     if (more) {
@@ -69,22 +73,47 @@ export class Marks {
     if (room.id === this.held) {
       this.held = "";
     }
+    if (this.state.matches.counting) {
+      this.#waitBefore(room.id, room.read + 1);
+    }
     this.read(room, room.last);
   }
 
-  /** @param {string} id of a room @param {number[]} messages were in view: mentions, or messages of a thread */
+  /** @param {string} id of a room @param {number} message was not shown, and may turn out to be a new match */
+  #waitBefore(id, message) {
+    this.#firstUnshown.set(id, Math.min(this.#firstUnshown.get(id) ?? Infinity, message));
+  }
+
+  /** @param {string} id of a room @param {number[]} messages were in view, or were answered */
   saw(id, messages) {
     const room = this.state.rooms.get(id);
     if (!room || id === this.held) {
       return;
     }
-    const ahead = messages.filter((m) => m > room.read);
-    room.seen = [...(room.seen ?? []), ...ahead];
-    this.#report(id, ahead);
-    this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages]));
-    this.state.dropMentions(id, (m) => messages.includes(m));
+    const { state } = this;
+    if (room.visitor) {
+      const passed = messages.filter((m) => state.matches.isComplete || state.mentionsIn(id).includes(m));
+      this.#visited.set(id, Math.max(this.#visited.get(id) ?? 0, ...passed));
+    }
+    room.seen = [...(room.seen ?? []), ...messages.filter((m) => m > room.read)];
+    this.#report(id, messages);
+    this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages].slice(-maxRemembered)));
+    state.dropMentions(id, (m) => messages.includes(m));
+    state.matches.drop(id, (m) => messages.includes(m));
     queueMicrotask(() => this.tell(id)); // the caller may move the read marker too
     this.on.changed();
+  }
+
+  /**
+   * answered clears a message that the user has answered outside its room, and no other.
+   * @param {string} id of its room @param {number[]} versions its first id, and that of its newest text
+   */
+  answered(id, versions) {
+    const room = this.state.rooms.get(id);
+    const due = versions.filter((m) => this.state.awaitedIn(id).includes(m) || (room && !isRead(room, m)));
+    if (due.length > 0) {
+      this.saw(id, due);
+    }
   }
 
   /**
@@ -141,6 +170,7 @@ export class Marks {
     clearTimeout(this.#told.get(id)?.timer);
     this.#told.delete(id);
     this.#seen.delete(id);
+    this.#visited.delete(id);
     this.#unreported.delete(id);
     if (id === this.state.current) {
       this.held = id;
@@ -149,6 +179,12 @@ export class Marks {
 
   /** @param {import("../server/api.js").Told} t is any event of the stream */
   heard(t) {
+    if (t.type === "state" && t.me?.topic_feeds) {
+      this.state.matches.counting = true;
+      t.rooms?.forEach((r) => r.folded && this.#waitBefore(r.id, r.folded[0][0]));
+    } else if (t.type === "topic_counts") {
+      this.#counted(t);
+    }
     Object.entries(t.personal ?? {}).forEach(([id, mentions]) => this.state.notePersonal(id, mentions));
     t.rooms?.forEach((r) => this.#streamHas(r.id, r.last));
     Object.entries(t.last ?? {}).forEach(([id, last]) => this.#streamHas(id, last));
@@ -158,10 +194,27 @@ export class Marks {
     }
   }
 
+  /** @param {import("../server/api.js").Told} t has the new matches of topic feeds */
+  #counted(t) {
+    const { matches, rooms } = this.state;
+    const wasCounting = matches.counting;
+    matches.take(t.new ?? {}, Boolean(t.counting), ({ room: id, message, outOfLine }) => {
+      const room = rooms.get(id);
+      const isKept = outOfLine || room?.visitor || room?.skipped?.includes(message) || matches.in(id).includes(message);
+      const isPassed = this.#told.has(id) && !isKept && room !== undefined && message <= this.#reportable(room);
+      return isPassed || Boolean(this.#seen.get(id)?.has(message));
+    });
+    if (wasCounting && !matches.counting) {
+      const held = [...this.#firstUnshown.keys()].filter((id) => this.#told.has(id));
+      this.#firstUnshown.clear();
+      held.forEach((id) => this.tell(id));
+    }
+  }
+
   /** @param {string} id of a room @param {number} message */
   #streamHas(id, message) {
     const room = this.state.rooms.get(id);
-    if (room && this.#told.has(id) && this.#reportable(room) < Math.min(room.read, message)) {
+    if (room && !room.visitor && this.#told.has(id) && this.#reportable(room) < Math.min(room.read, message)) {
       queueMicrotask(() => this.#told.has(id) && this.tell(id)); // after the mentions of the same event
     }
     this.#streamed.set(id, Math.max(this.#streamed.get(id) ?? 0, message));
@@ -169,11 +222,28 @@ export class Marks {
 
   /**
    * reportable returns the read marker for the server. It does not pass the stream, because only the stream tells
-   * which folded replies mention the user.
+   * which folded replies mention the user or are new matches.
    * @param {Room} room
    */
   #reportable(room) {
-    return room.folds && !room.visitor ? Math.min(room.read, this.#streamed.get(room.id) ?? Infinity) : room.read;
+    if (room.visitor) {
+      return this.#visited.get(room.id) ?? 0;
+    }
+    const streamed = room.folds ? (this.#streamed.get(room.id) ?? Infinity) : Infinity;
+    return Math.min(room.read, streamed, (this.#firstUnshown.get(room.id) ?? Infinity) - 1);
+  }
+
+  /**
+   * skipped returns the messages that the read marker must not clear, up to an id. If they are too many, the urgent
+   * ones go first.
+   * @param {string} id of a room @param {number} [upTo]
+   */
+  #skipped(id, upTo = Infinity) {
+    const { state } = this;
+    const perhapsNew = state.matches.isComplete ? [] : (state.rooms.get(id)?.skipped ?? []);
+    const byWeight = [state.mentionsIn(id), state.urgentIn(id), perhapsNew, state.awaitedIn(id)].flat();
+    const unseen = [...new Set(byWeight)].filter((m) => m <= upTo && !this.#seen.get(id)?.has(m));
+    return unseen.slice(0, maxSeen).sort((a, b) => a - b);
   }
 
   /** flush tells at once what the user has read in the room that is shown. */
@@ -185,7 +255,7 @@ export class Marks {
   }
 
   /**
-   * tell tells the server what the user has read: soon, or at once. Mentions that were not in view are told apart.
+   * tell tells the server what the user has read: soon, or at once. Awaited messages stay unseen.
    * @param {string} id @param {boolean} [now]
    */
   async tell(id, now = false) {
@@ -195,9 +265,9 @@ export class Marks {
     clearTimeout(m.timer);
     m.timer = 0;
     const upTo = room ? this.#reportable(room) : 0;
-    const skipped = this.state.mentionsIn(id).filter((mention) => mention <= upTo);
+    const skipped = this.#skipped(id, upTo);
     const told = [upTo, ...skipped].join(" ");
-    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > (room?.read ?? 0));
+    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > upTo);
     if (!room || (told === m.told && seen.length === 0)) {
       return;
     }
@@ -235,7 +305,7 @@ export class Marks {
    */
   async set(id, change) {
     try {
-      const room = await ask("PUT", roomPath(id) + "/mark", { ...change, skipped: this.state.mentionsIn(id) });
+      const room = await ask("PUT", roomPath(id) + "/mark", { ...change, skipped: this.#skipped(id) });
       this.on.room(room);
       return room;
     } catch (e) {
@@ -262,22 +332,20 @@ export class Marks {
   }
 
   /**
-   * readAll marks rooms and their threads as read, but not what arrives after the call. The stream tells the result.
+   * readAll marks rooms, their threads and topic feeds as read, but not what arrives after the call. The stream tells the result.
    * @param {Room[]} rooms
+   * @param {{topicFeeds?: string[], keepUrgent?: boolean, offerUndo?: boolean}} [options]
    * @returns {Promise<boolean>} whether it has succeeded with something that can be undone
    */
-  async readAll(rooms, { keepMentions = false, offerUndo = true } = {}) {
+  async readAll(rooms, { topicFeeds = [], keepUrgent = false, offerUndo = true } = {}) {
     const upTo = newestKnown(this.state, rooms);
+    const positions = newestMatches(this.state, topicFeeds);
     const undo = [];
     try {
-      const { sendRead, sendReadBeforeUpgrade } = await import("./catchuprequests.js");
+      const { sendRead } = await import("./catchuprequests.js");
       await Promise.all([this.flush(), this.on.flushThreads()]); // what the user has really read is not undone
-      if (this.state.me.format_06) {
-        for await (const request of sendRead(upTo, keepMentions)) {
-          undo.push(request);
-        }
-      } else {
-        await sendReadBeforeUpgrade(this.state, upTo, keepMentions);
+      for await (const request of sendRead(this.state, upTo, positions, keepUrgent)) {
+        undo.push(request);
       }
       if (upTo.has(this.held)) {
         this.held = "";

@@ -2,13 +2,14 @@
 // those that it has shown since, because the server learns of them later.
 
 /**
- * @typedef {{room: string, message: number, offset: number}} NewMatch
+ * @typedef {{room: string, message: number, offset: number, outOfLine: boolean}} NewMatch outOfLine: a folded reply
+ *   or a correction, which a read marker can pass without showing it
  * @typedef {{seen: number, urgent: boolean, more: boolean, matches: NewMatch[]}} Feed
  * @typedef {object} ToldFeed as the event topic_counts has it
  * @property {number} [seen] the position: an offset up to which no match is new
  * @property {boolean} [urgent] its new matches are
  * @property {boolean} [more] it may have further new matches
- * @property {Record<string, number[][]>} [rooms] the id and the offset of each new match
+ * @property {Record<string, number[][]>} [rooms] the id, the offset and outOfLine of each new match
  */
 
 export class NewMatches {
@@ -37,20 +38,17 @@ export class NewMatches {
         this.#shownUpTo.delete(id); // Undo has moved the position back, or the server knows it
       }
       const told = Object.entries(rooms).flatMap(([room, all]) =>
-        all.map(([message, offset]) => ({ room, message, offset })),
+        all.map(([message, offset, outOfLine]) => ({ room, message, offset, outOfLine: outOfLine === 1 })),
       );
       const byOffset = new Map([...((counting && before?.matches) || []), ...told].map((m) => [m.offset, m]));
       const position = Math.max(seen, this.#shownUpTo.get(id) ?? 0);
       const matches = [...byOffset.values()].filter((match) => match.offset > position && !wasShown(match));
       this.#feeds.set(id, { seen, urgent, more, matches: matches.sort((a, b) => a.offset - b.offset) });
     }
+    if (this.counting && !counting) {
+      this.#feeds.forEach((_, id) => id in changed || this.#feeds.delete(id)); // deleted while the tab was away
+    }
     this.counting = counting;
-    this.#byRoom = null;
-  }
-
-  /** @param {{id: string}[]} feeds that the user still has */
-  keepOnly(feeds) {
-    this.#feeds = new Map([...this.#feeds].filter(([id]) => feeds.some((feed) => feed.id === id)));
     this.#byRoom = null;
   }
 

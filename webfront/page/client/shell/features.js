@@ -3,7 +3,8 @@
 import { aboutTab } from "../rooms/about.js";
 import { accountItems } from "../account/account.js";
 import { browseView, mentionsView } from "../rooms/browse.js";
-import { chooseNotifications, offerNotifications, roomNotifications } from "../notifications/notifications.js";
+import { chooseNotifications, roomNotifications } from "../notifications/notifications.js";
+import { offerNotifications } from "../notifications/offer.js";
 import { pinsTab } from "../messages/replies.js";
 import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
 import { savedView } from "../messages/saved.js";

@@ -225,12 +225,13 @@ export class Frame {
 /** @type {number | "•"} */
 let marked = 0;
 
+/** @param {number | "•"} unread A pinned tab shows no title, so a number has an icon of its own. */
+const iconFor = (unread) => (unread === "•" ? "../icon-unread.svg" : unread ? "../icon-urgent.svg" : "../icon.svg");
+
 /** @param {number | "•"} unread for the icon of the tab and that of the installed page */
 export function markTab(unread) {
-  if (!unread !== !marked) {
-    document
-      .querySelector("link[rel=icon]")
-      ?.setAttribute("href", new URL(unread ? "../icon-unread.svg" : "../icon.svg", import.meta.url).href);
+  if (iconFor(unread) !== iconFor(marked)) {
+    document.querySelector("link[rel=icon]")?.setAttribute("href", new URL(iconFor(unread), import.meta.url).href);
   }
   if (unread !== marked) {
     /** @type {any} */ (navigator).setAppBadge?.(unread === "•" ? undefined : unread).catch(() => {});

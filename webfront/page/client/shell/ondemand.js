@@ -1,10 +1,16 @@
-// A view whose code is fetched when it is first opened, so that the first load stays small.
+// Views and dialogs whose code is fetched when they are first opened, so that the first load stays small.
 
 import { button, el, fill } from "../base/dom.js";
-import { empty } from "../base/parts.js";
+import { empty, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {Omit<import("./frame.js").View, "title" | "icon">} Content */
+
+/**
+ * @template T
+ * @param {Promise<T>} loading a module @param {(module: T) => unknown} use
+ */
+export const onDemand = (loading, use) => loading.then(use, () => toast(say("The server cannot be reached.")));
 
 /**
  * @param {string} title @param {import("../base/icons.js").Icon} icon

@@ -54,6 +54,9 @@ export function applyEvent(chat, t) {
         chat.changes.add(thread.room);
       }
       break;
+    case "topic_counts":
+      chat.changes.add(chat.state.current ?? ""); // a match may be in view there
+      break;
     case "notify":
       chat.notices.notify(t);
       break;

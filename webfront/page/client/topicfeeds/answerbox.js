@@ -13,8 +13,8 @@ import { Composer } from "../writing/composer.js";
 import { matchKey } from "./matchlist.js";
 
 /**
- * @typedef {{room: string, name: string, original: number, root: number}} Destination name: of the room; original: the
- *   message that is answered; root: the first message of its thread
+ * @typedef {{room: string, name: string, original: number, root: number, version?: number}} Destination name: of the
+ *   room; original: the message that is answered; version: the id of its text; root: the first message of its thread
  */
 
 /** @param {Destination} destination @returns {import("../server/api.js").Room} until the server has described it */
@@ -86,7 +86,13 @@ export class AnswerBox {
 
   /** @param {import("../search/hits.js").Hit} hit */
   begin({ room, name, message }) {
-    this.#setDestination({ room, name, original: message.id, root: message.thread ?? message.id });
+    this.#setDestination({
+      room,
+      name,
+      original: message.id,
+      root: message.thread ?? message.id,
+      version: message.version,
+    });
     this.composer.extras.set({ reply_to: undefined }); // the thread's draft may answer another message
     this.composer.focus();
   }
@@ -140,11 +146,12 @@ export class AnswerBox {
 
   /** @param {import("../writing/outbox.js").Content} what */
   #send(what) {
-    const { room, root, original } = /** @type {Destination} */ (this.#destination);
+    const { room, root, original, version = original } = /** @type {Destination} */ (this.#destination);
     const line = this.chat.state.timeline(room);
     const foldedUnder = line.room.folds && !what.also_in_room ? root : undefined;
     const reply_to = what.replaces ? undefined : (what.reply_to ?? original);
     this.chat.outbox.add(line, { ...what, foldedUnder, reply_to });
+    this.chat.marks.answered(room, [...new Set([original, version])]);
   }
 
   draw() {

@@ -4,7 +4,7 @@ import { form, prefer } from "../account/forms.js";
 import { el, fill } from "../base/dom.js";
 import { sure, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
-import { myWordsField } from "../notifications/notifications.js";
+import { myWordsField } from "../notifications/notificationforms.js";
 import { filterBar, parse, written } from "../search/filters.js";
 import { refused } from "../search/search.js";
 import { ask, newKey, Refusal } from "../server/api.js";

@@ -156,7 +156,11 @@ func (d Decider) PublishStatus(c *chatcmd.PublishStatus) (rules.Decision, error)
 	if !slices.Contains(known, c.Status.Chosen) || !slices.Contains(known, c.Status.Detected) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "a status is empty or one of %v", known[1:])
 	}
-	if own := d.State.FindSignIn(d.By, c.SignIn); own == nil || own.Door != event.DoorSIP && !own.InBrowser() {
+	own := d.State.FindSignIn(d.By, c.SignIn)
+	if c.OnlyStream {
+		return d.publishStream(own, c.HasStream)
+	}
+	if own == nil || own.Door != event.DoorSIP && !own.InBrowser() {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
 			"cannot publish the status: the pool does not know the device yet, or no longer; try again")
 	}
@@ -172,8 +176,32 @@ func (d Decider) PublishStatus(c *chatcmd.PublishStatus) (rules.Decision, error)
 			status.Chosen = ""
 		}
 		if status != in.Status {
-			out.Events = append(out.Events, d.Draft("", &event.StatusPublished{SignIn: in.SignIn, Status: status}))
+			published := &event.StatusPublished{SignIn: in.SignIn, Status: status, Node: d.streamNode(&in)}
+			out.Events = append(out.Events, d.Draft("", published))
 		}
 	}
 	return out, nil
+}
+
+// streamNode returns the node on which the browser of a sign-in has a stream, or "".
+func (d Decider) streamNode(in *state.SignedIn) event.NodeID {
+	if d.State.HasStream(in) {
+		return in.StreamNode
+	}
+	return ""
+}
+
+// publishStream causes an event only for the first node that has a stream of a browser, and for the end of that stream.
+func (d Decider) publishStream(in *state.SignedIn, isOpen bool) (rules.Decision, error) {
+	if in == nil || !in.InBrowser() {
+		return rules.Decision{}, nil
+	}
+	published := &event.StatusPublished{SignIn: in.SignIn, Status: in.Status}
+	switch node := d.streamNode(in); {
+	case isOpen && node == "":
+		published.Node = d.Node
+	case isOpen || node != d.Node:
+		return rules.Decision{}, nil
+	}
+	return d.One("", published, rules.Result{})
 }

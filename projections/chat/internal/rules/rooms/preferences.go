@@ -24,7 +24,8 @@ const MaxSaved = 200
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
 	// Fields can have words, theme, language, client_language, notify, no_mail, do_not_disturb_until, quiet_hours,
-	// compact, mute_words and notify_important. With save or unsave, To.Saved is added to the saved messages or removed
+	// compact, mute_words, notify_important and mute_important.
+	// With save or unsave, To.Saved is added to the saved messages or removed
 	// from them. collapse and expand do the same with To.Collapsed.
 	Fields []string          `wire:"1"`
 	To     event.Preferences `wire:"2"`
@@ -60,6 +61,8 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 			p.MuteWords = c.To.MuteWords
 		case "notify_important":
 			p.NotifyImportant = c.To.NotifyImportant
+		case "mute_important":
+			p.MuteImportant = c.To.MuteImportant
 		case "collapse", "expand":
 			var err error
 			if p.Collapsed, err = withCollapsed(p.Collapsed, c.To.Collapsed, field == "collapse"); err != nil {

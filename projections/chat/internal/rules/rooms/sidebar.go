@@ -156,7 +156,7 @@ func (d Decider) changeSearch(feed *event.TopicFeed, c *chatcmd.ChangeTopicFeed)
 	return checkQuery("search", &event.Query{Text: search.Text, Match: event.MatchAll, Authors: search.Authors})
 }
 
-// SeeTopicFeed writes an event only if the position advances.
+// SeeTopicFeed writes an event only if the position moves in the command's direction.
 func (d Decider) SeeTopicFeed(c *chatcmd.SeeTopicFeed) (rules.Decision, error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err
@@ -167,7 +167,7 @@ func (d Decider) SeeTopicFeed(c *chatcmd.SeeTopicFeed) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "there is no such topic feed")
 	case c.UpTo > d.State.Offset():
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "there is no event %d yet", c.UpTo)
-	case c.UpTo <= seen:
+	case c.UpTo == seen || c.Back != (c.UpTo < seen):
 		return rules.Decision{}, nil
 	}
 	return d.One("", &event.TopicFeedSeen{TopicFeed: c.ID, UpTo: c.UpTo}, rules.Result{})
