@@ -9,7 +9,7 @@ import (
 
 var (
 	readSeed  = flag.Uint64("read.seed", 1, "the seed of the model in TestReadState")
-	readSteps = flag.Int("read.steps", 36, "how many steps the model in TestReadState takes")
+	readSteps = flag.Int("read.steps", 42, "how many steps the model in TestReadState takes")
 )
 
 // readModel lets Alice act at random on two devices. A message of Bob may become read only if it was on one of the
@@ -21,6 +21,8 @@ type readModel struct {
 	seen    map[string]bool  // by ROOM/ID
 	skipped map[string]int   // by room: Alice has asked that all messages up to this id count as read
 	folded  map[string][]int // by room: the replies of Bob in the thread of its first message, which Alice follows
+
+	important map[string][]int // by room: Bob's messages with high importance, folded or not
 }
 
 // modelDevice is a browser with the sizes that its window can have.
@@ -46,6 +48,7 @@ func (s *readScene) model() {
 		seen:      map[string]bool{},
 		skipped:   map[string]int{},
 		folded:    map[string][]int{},
+		important: map[string][]int{},
 	}
 	for _, room := range m.rooms {
 		m.alice("PUT", threadOf(room), map[string]bool{"following": true}, &struct{}{})
@@ -75,6 +78,7 @@ func (s *readScene) model() {
 		d.t.Logf("seed %d, step %d: %s on the %s, at message %d", *readSeed, i, step.name, d.name, before.first().ID)
 		step.take(d, before)
 		m.check(devices)
+		m.checkUrgent()
 	}
 	for _, d := range devices {
 		d.activate(mentionsLink) // who leaves a room tells the server at once what is read
@@ -106,6 +110,9 @@ func (m *readModel) shuffledSteps() []modelStep {
 		{"a reload", m.reload},
 		{"new messages", m.newMessages},
 		{"a jump to the newest", m.toNewest},
+		{"important messages", m.importantMessages},
+		{"Mark all as read and Undo", m.markAllAndUndo},
+		{"an answer on a SIP device", m.answerBySIP},
 	}
 	m.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 	return steps

@@ -19,6 +19,7 @@ const (
 type readScene struct {
 	laptop, phone *browser
 	alice, bob    func(method, path string, in, out any)
+	sipAddress    string
 	// All by the id of a room:
 	names    map[string]string
 	posts    map[string][]int       // of Bob
@@ -35,7 +36,8 @@ func TestReadState(t *testing.T) {
 	s := &readScene{
 		laptop: openProbed(t, p, 1280, 800, false), phone: openProbed(t, p, 390, 844, true),
 		alice: p.apiClient(t, "alice"), bob: p.apiClient(t, "bob"),
-		names: map[string]string{}, posts: map[string][]int{},
+		sipAddress: fmt.Sprintf("127.0.0.1:%d", p.base+10),
+		names:      map[string]string{}, posts: map[string][]int{},
 		mentions: map[string][]int{}, quotes: map[string]map[int]int{},
 	}
 	s.laptop.click(lobby)
