@@ -379,7 +379,7 @@ func skipMention(reader, other *browser, write func(string)) {
 	reader.inView("skipped 0")
 	reader.click(`//button[starts-with(., "Newest messages")]`)
 	reader.inView("skipped 79")
-	reader.find(`//a[starts-with(., "Mentions above: 1")]`)
+	reader.find(`//a[starts-with(., "Urgent above: 1")]`)
 	reader.click(elsewhere)
 	write("skipped 80")
 	const one = lobby + `[contains(concat(" ", @aria-description), " 1 unread, mentions you")]`

@@ -91,7 +91,7 @@ func (s *readScene) visit() {
 	b.find(`//h1[.="Lobby"]`)
 	b.click(s.link(room))
 	reached := b.showingMessage(room, 121).last().ID
-	b.find(`//main//a[starts-with(., "Mentions below")][not(@hidden)]`) // that of message 165
+	b.find(`//main//a[starts-with(., "Urgent below")][not(@hidden)]`) // that of message 165
 
 	b.run(nil, `location.hash = arguments[0]`, room+"/3")
 	b.showingMessage(room, 3)

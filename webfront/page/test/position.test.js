@@ -1,159 +1,64 @@
-import { alice, message, room } from "./browser.mjs";
-
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ReadPosition } from "../client/reading/position.js";
-import { Timeline } from "../client/messages/timeline.js";
+import { ListPosition } from "../client/reading/position.js";
 
-const looking = { atEnd: true, away: false, hasMark: false };
+const following = { atEnd: true, watching: true };
+const away = { atEnd: true, watching: false };
+const scrolledUp = { atEnd: false, watching: true };
 
-/** reading returns a room with ten messages that Alice has opened. */
-function reading(read, target = null) {
-  const line = Object.assign(new Timeline(room({ last: 10, read, may_enter: true })), { begun: true, newest: 10 });
-  line.add(Array.from({ length: 10 }, (_, i) => message(i + 1)));
-  const position = new ReadPosition(alice.address, target);
-  position.divide(line.room, position.news(line), looking);
-  position.shown(line);
-  position.placed = true;
-  const drawn = () => {
-    const news = position.news(line);
-    position.shown(line);
-    return news;
-  };
-  const hear = (...ids) => {
-    ids.forEach((id) => line.heard(message(id)));
-    return drawn();
-  };
-  const fetched = (...ids) => {
-    line.add(ids.map((id) => message(id)));
-    line.newest = line.room.last = line.room.last_new = ids.at(-1);
-    return drawn();
-  };
-  return { line, position, hear, fetched };
+const upTo = (last) => Array.from({ length: last }, (_, i) => i + 1);
+
+/** opened returns the position in a list of ten entries, of which the user has seen those up to one. */
+function opened(newFrom, seen = 10) {
+  const position = Object.assign(new ListPosition(), { newFrom });
+  position.load({ incoming: upTo(10) });
+  position.see(upTo(seen));
+  return position;
 }
 
-test("the user's own messages are no news", () => {
-  const { line, position, hear } = reading(10);
-  line.heard(message(11, { by: alice }));
-  assert.deepEqual(hear(12), { ids: [12], live: true });
-  assert.deepEqual(position.news(line).ids, []);
-});
-
-// The room was opened with 4 messages read, and the user has read all 10 since.
-for (const [what, arrive, view, want] of [
-  ["stays while the user reads on", "hear", { hasMark: true }, 4],
-  ["does not come for messages that the user sees arrive", "hear", {}, 12],
-  ["comes for messages below the view", "hear", { atEnd: false }, 10],
-  ["moves to what arrives while the user is away", "hear", { hasMark: true, away: true }, 10],
-  ["moves to what is fetched after a lost connection", "fetched", { hasMark: true }, 10],
+// The entries 11 and 12 arrive.
+for (const [what, position, contents, view, want] of [
+  ["stays while the user reads on", opened(5), { firstUnread: 11 }, following, 5],
+  ["stays while the user is catching up", opened(5, 7), { firstUnread: 8 }, scrolledUp, 5],
+  ["does not come for entries that the user sees arrive", opened(11), { firstUnread: 11 }, following, 0],
+  ["comes for entries below the view", opened(Infinity), { firstUnread: 11 }, scrolledUp, 11],
+  ["comes in a thread that the user does not follow", opened(Infinity), {}, away, 11],
+  ["moves to what arrives while the user is away", opened(5), { firstUnread: 11 }, away, 11],
+  ["moves to where the user has left off", opened(5, 7), { firstUnread: 8 }, away, 8],
+  ["moves to what is fetched after a lost connection", opened(5), { firstUnread: 11, heard: 0 }, following, 11],
 ]) {
-  test("the line above new messages " + what, () => {
-    const page = reading(4);
-    page.line.room.read = 10;
-    page.position.divide(page.line.room, page[arrive](11, 12), { ...looking, ...view });
-    assert.equal(page.position.newAfter, want);
+  test("the line above new entries " + what, () => {
+    assert.deepEqual(position.receive({ incoming: upTo(12), ...contents }, view, 0), [11, 12]);
+    assert.equal(position.lineAt, want);
   });
 }
 
-test("messages of the last two seconds cannot have been seen, nor unread ones in the background", () => {
-  const { line, position, hear, fetched } = reading(10);
-  assert.equal(position.firstUnseen(line, hear(11), false, 0), 11);
-  assert.equal(position.firstUnseen(line, hear(12), false, 1500), 11);
-  assert.equal(position.firstUnseen(line, hear(13), false, 3000), 12);
-  assert.equal(position.firstUnseen(line, hear(), false, 3001), undefined);
-  assert.equal(position.firstUnseen(line, fetched(14, 15), false, 3002), 14);
-  assert.equal(position.firstUnseen(line, hear(16), true, 60_000), 11);
+test("the line stays above the first entry that came unwatched, until the user has caught up", () => {
+  for (const view of [away, scrolledUp]) {
+    const position = opened(Infinity);
+    position.receive({ incoming: upTo(11) }, view, 0);
+    position.receive({ incoming: upTo(12) }, view, 0);
+    assert.equal(position.lineAt, 11);
+    position.see([11, 12]);
+    position.receive({ incoming: upTo(13) }, view, 0);
+    assert.equal(position.lineAt, 13);
+  }
 });
 
-/** look shows the messages from one id to another, and returns where the read marker belongs. */
-function look({ line, position }, from, to) {
-  const ids = Array.from({ length: to - from + 1 }, (_, i) => from + i);
-  position.see(line, { begun: ids, ended: ids });
-  return position.readUpTo(line);
-}
-
-test("what is read: down to the last message in view, and all that was drawn at the end", () => {
-  const page = reading(4);
-  const { line, position } = page;
-  assert.deepEqual([look(page, 1, 2), look(page, 3, 7), look(page, 7, 10)], [4, 7, 10]);
-  line.heard(message(11, { replaces: 3 }));
-  assert.equal(look(page, 7, 10), 11, "a correction is read with the last message");
-  line.heard(message(12));
-  assert.equal(look(page, 7, 10), 10, "it is not drawn yet");
-  line.apart = true;
-  position.lookAway();
-  assert.equal(look(page, 5, 7), 7, "the end of older messages is not that of the room");
+test("a page that the user has scrolled to is no news, nor is drawing again", () => {
+  const position = opened(5);
+  position.load({ incoming: upTo(20) });
+  assert.deepEqual([position.receive({ incoming: upTo(20), firstUnread: 11 }, away, 0), position.lineAt], [[], 5]);
 });
 
-test("a message is read when its end was in view", () => {
-  const { line, position } = reading(4);
-  position.see(line, { begun: [5, 6, 7], ended: [5, 6] });
-  assert.equal(position.readUpTo(line), 6);
-});
-
-test("a link does not make the messages before it read, also at the end of the room", () => {
-  const page = reading(4, 8);
-  assert.deepEqual([look(page, 7, 9), look(page, 8, 10)], [4, 4]);
-  assert.equal(page.position.unreadAbove(page.line), 2);
-  assert.equal(look(page, 4, 6), 10, "the user has scrolled up through them");
-});
-
-test("a jump down reads nothing that it has passed", () => {
-  const page = reading(0);
-  page.line.room.read = look(page, 1, 3);
-  assert.deepEqual([look(page, 8, 10), page.position.unreadAbove(page.line)], [3, 4]);
-});
-
-test("a jump up reads nothing that is still ahead, until the gap was on the screen", () => {
-  const page = reading(0, 8);
-  assert.deepEqual([look(page, 7, 9), look(page, 1, 2), look(page, 5, 5)], [0, 2, 2]);
-  assert.deepEqual([look(page, 3, 4), look(page, 6, 6)], [5, 9]);
-});
-
-test("a message that is taller than the view is read at its end", () => {
-  const page = reading(0);
-  look(page, 1, 3);
-  page.position.see(page.line, { begun: [4], ended: [] });
-  assert.deepEqual([page.position.readUpTo(page.line), look(page, 5, 6), look(page, 4, 4)], [3, 3, 6]);
-});
-
-test("what passes while the user looks away stays unread", () => {
-  const page = reading(0);
-  page.line.room.read = look(page, 1, 3);
-  page.position.lookAway();
-  assert.equal(look(page, 8, 10), 3);
-});
-
-test("a link to a correction leads to the first version, which may have to be fetched", () => {
-  const { line, position } = reading(10, 11);
-  line.heard(message(11, { replaces: 1 }));
-  line.messages.shift();
-  assert.deepEqual([position.aim(line, []), position.target], [1, 1]);
-  assert.equal(position.aim(line, []), null, "it is asked for once");
-});
-
-test("a room begins at the oldest mention that was skipped, and reading goes on from there", () => {
-  const page = reading(6);
-  const { line, position } = page;
-  assert.deepEqual([position.aim(line, [9]), position.target], [null, null]);
-  assert.deepEqual([position.aim(line, [5, 3, 9]), position.target], [null, 3]);
-  assert.equal(look(page, 2, 8), 8);
-});
-
-test("Back to the end of a room does not lead to a mention that was skipped", () => {
-  const { line } = reading(10);
-  const position = new ReadPosition(alice.address, null, { room: "lobby", message: null, offset: 0, read: 10 });
-  assert.deepEqual([position.aim(line, [3]), position.target], [null, null]);
-});
-
-test("a mention is met in the place where its version is shown", () => {
-  const { line, position } = reading(10);
-  line.heard(message(11, { replaces: 6 }));
-  line.messages.splice(0, 2);
-  const sides = { 4: "above", 6: "in", 9: "below" };
-  assert.deepEqual(
-    position.meet(line, [1, 4, 9, 11, 30], (id) => sides[id] ?? null),
-    { seen: [11], above: [1, 4], below: [9, 30], folded: [] },
-  );
+test("entries of the last two seconds cannot have been seen, nor unread ones in the background", () => {
+  const position = opened(Infinity);
+  const firstUnseen = (last, now, hidden = false) => {
+    const contents = { incoming: upTo(last), firstUnread: 9 };
+    position.receive(contents, following, now);
+    return position.firstUnseen(contents, hidden);
+  };
+  assert.deepEqual([firstUnseen(11, 0), firstUnseen(12, 1500), firstUnseen(13, 3000)], [11, 11, 12]);
+  assert.deepEqual([firstUnseen(15, 9000), firstUnseen(16, 60_000, true)], [14, 9]);
 });

@@ -1,35 +1,28 @@
-// The room that is shown. It puts the header, the list of messages and the composer together, scrolls as the read position says, and
-// hands what the user sends to the outbox. The parts do not know each other.
+// The room that is shown. It puts the header, the list of messages and the composer together, and hands what the user
+// sends to the outbox.
 
 import { addInTab } from "../rooms/addin.js";
 import { Composer } from "../writing/composer.js";
-import { atMidnight, floatDay } from "./dividers.js";
+import { atMidnight } from "./dividers.js";
 import { el, fill, renew, setText } from "../base/dom.js";
 import { filesTab } from "../files/files.js";
 import { LinkFocus } from "../shell/focus.js";
-import { AutoScroll } from "../reading/autoscroll.js";
 import { Header } from "../rooms/header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
 import { Panel } from "../shell/panel.js";
 import { leaverNotice } from "../people/partners.js";
 import { empty, sure, toast } from "../base/parts.js";
-import { glance, ReadPosition } from "../reading/position.js";
+import { ReadingList } from "../reading/readinglist.js";
+import { RoomReader } from "../reading/roomreader.js";
 import { showPreviews } from "./previews.js";
 import { saveItem, showSavedSign } from "./saved.js";
-import { Signposts } from "../reading/signposts.js";
 import { unread } from "../reading/unread.js";
 import { say } from "../languages/words.js";
-import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "../reading/watching.js";
 
-/** @typedef {import("./timeline.js").Draft} Draft @typedef {import("./timeline.js").Timeline} Timeline */
+/** @typedef {import("./timeline.js").Draft} Draft */
 
 export class Conversation {
-  #fetching = false; // older or newer messages are being fetched
-  #hasReadOn = false; // the user has read unread messages in this view, since it was opened
-  #wasAtEnd = false; // the place that is resumed followed the newest message, as before an unattended reload
-  #askedForUnread = false; // the user has gone to the first unread message, which is like scrolling there
-
   /**
    * @param {import("../shell/state.js").State} state
    * @param {import("../writing/outbox.js").Outbox} outbox with the drafts and the files that the composer keeps there
@@ -49,7 +42,10 @@ export class Conversation {
     this.state = state;
     this.outbox = outbox;
     this.on = on;
-    this.position = new ReadPosition(state.me.address, null);
+    const region = { "aria-label": say("Messages"), role: "region", tabindex: "0", class: "messages" };
+    this.readingList = new ReadingList(el("section", region), signal, "m");
+    /** @type {RoomReader} */
+    this.reader = new RoomReader(this, null);
     this.linkFocus = new LinkFocus(signal);
     this.panel = new Panel(() => this.show());
     this.panel.tabs.files = filesTab(state, (why) => this.tell(why));
@@ -62,10 +58,9 @@ export class Conversation {
       editing: () => this.show(),
       tell: (why) => this.tell(why),
     });
-    this.list = new MessageList({
+    this.list = new MessageList(this.readingList, {
       reply: (m) => (state.room?.folds ? on.openThread(m.thread ?? m.id, { answer: m }) : this.composer.reply(m)),
       unreadReplies: (room, root) => state.threads.unread(room.id, root),
-      toEnd: () => this.#toEnd(),
       edit: (m) => this.composer.beginEdit(m),
       withdraw: (m) => this.#withdraw(m),
       retry: (d) => state.line && outbox.retry(state.line, d),
@@ -80,18 +75,10 @@ export class Conversation {
         return showPreviews(state, view, m);
       },
       unread: (m) => on.unread(state.current ?? "", m.id),
-      markAsRead: () => this.markAsRead(),
       setUp: on.setUp,
-      scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });
-    this.autoScroll = new AutoScroll(this.list.viewport, () => this.#read());
-    signal.addEventListener("abort", () => this.autoScroll.reset());
-    this.signposts = new Signposts({
-      toUnread: () => this.#toUnread(),
-      toNewest: () => this.toNewest(),
-      markAsRead: () => this.markAsRead(),
-    });
+    const { signposts } = this.readingList;
     this.unloaded = el("p", { class: "unloaded" }, say("The messages are shown when the connection is back."));
     this.leavers = el("p", { role: "status", class: "banner note leavers" });
     this.said = el("p", { role: "alert", class: "said" });
@@ -102,68 +89,21 @@ export class Conversation {
       this.header.view,
       this.instead,
       this.unloaded,
-      this.signposts.above,
+      signposts.above,
       this.list.view,
-      this.signposts.below,
-      this.signposts.newest,
+      signposts.below,
+      signposts.newest,
       this.leavers,
       this.said,
       this.composer.view,
     );
     this.composer.takeFilesFrom(this.view);
-    onUserReturn(() => this.show(), signal);
-    addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
-    // A user who switches to the tab gives it the focus a moment after it is visible.
-    const showSoon = () => setTimeout(() => signal.aborted || document.hidden || this.show(), glance);
-    document.addEventListener("visibilitychange", showSoon, { signal });
     atMidnight(() => this.show(), signal);
-    new ResizeObserver(() => this.#scrolled()).observe(this.list.view);
-  }
-
-  /** sought is the message at which the view is to begin, until it is shown. */
-  get sought() {
-    const { placed, resumed, target } = this.position;
-    return placed ? null : (resumed?.id ?? target);
-  }
-
-  /** @returns {import("../reading/readingplace.js").Place | null} where the user is; null: no messages are shown yet */
-  get place() {
-    const { room } = this.state;
-    const { anchor, atEnd } = this.list.viewport;
-    if (!room || !this.position.placed || !anchor) {
-      return null;
-    }
-    const left = unread(room) > 0;
-    const message = atEnd && !left ? null : anchor.id;
-    const { read, rewinds } = room;
-    const visited = this.position.target !== null && !this.#hasReadOn;
-    return { room: room.id, message, offset: anchor.offset, read, rewinds, unread: left, visited, atEnd };
-  }
-
-  /** catchingUp reports whether the view has got as far as the unread messages. */
-  get catchingUp() {
-    const { room, line } = this.state;
-    const inOrder = this.list.viewport.onScreen().begun.filter((id) => !line?.byTime(line.find(id)));
-    const last = inOrder.at(-1) ?? 0;
-    return room !== undefined && unread(room) > 0 && last >= room.read;
-  }
-
-  /** covered reports whether the messages are out of sight: behind the list of rooms, the panel or a dialog. */
-  get #covered() {
-    return !this.list.viewport.visible || this.panel.covering || dialogCoversMessages();
-  }
-
-  get #watching() {
-    return userIsWatching() && !this.#covered && !this.autoScroll.rushing;
-  }
-
-  get #visible() {
-    return !document.hidden && this.list.viewport.visible;
   }
 
   /** showsNewest reports whether a message that arrives comes into view. */
   get showsNewest() {
-    return this.list.viewport.atEnd && !this.state.line?.apart;
+    return this.readingList.viewport.atEnd && !this.state.line?.apart;
   }
 
   /**
@@ -171,15 +111,12 @@ export class Conversation {
    * @param {import("../reading/readingplace.js").Place} [place] where the user was before
    */
   open(target, place) {
-    this.position = new ReadPosition(this.state.me.address, target, place);
+    this.reader = new RoomReader(this, target, place);
+    this.readingList.open(this.reader);
     this.list.clear();
-    this.autoScroll.reset();
-    this.#askedForUnread = false;
-    this.#wasAtEnd = Boolean(place?.atEnd);
     this.state.linked.forgetUnlisted();
     fill(this.said, "");
     fill(this.instead);
-    this.signposts.clear();
     if (target === null) {
       this.linkFocus.cancel();
     }
@@ -237,8 +174,6 @@ export class Conversation {
 
   /** show draws the room. What the user reads stays where it is. */
   show() {
-    const { list, position } = this;
-    const { viewport } = list;
     const { room, line, current, people } = this.state;
     this.view.classList.toggle("roomless", !room);
     this.panel.show(room?.gone && !people.has(room.id) ? undefined : room);
@@ -260,276 +195,11 @@ export class Conversation {
     if (!room) {
       return;
     }
-    const news = position.news(line);
-    this.#read(); // what was in view before the news
-    position.divide(room, news, { atEnd: viewport.atEnd, away: !this.#watching, hasMark: list.mark !== null });
     this.header.show(room);
     setText(this.leavers, leaverNotice(room));
     this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
     this.composer.show(room);
-    if (!line) {
-      return;
-    }
-    const follows = position.placed && viewport.atEnd && !viewport.partial && this.#visible;
-    if (follows && line.apart) {
-      this.#beginAnew(line, true); // more was missed than a timeline holds
-      return;
-    }
-    const anchor = viewport.atEnd ? undefined : viewport.anchor;
-    if (position.placed) {
-      line.narrow(follows ? Infinity : (anchor?.id ?? news.ids[0] ?? Infinity));
-    }
-    if (position.begunAt && viewport.beginsAbove(position.begunAt)) {
-      position.begunAt = undefined; // the user has gone on
-    }
-    this.#drawList(line);
-    position.shown(line);
-    if (!position.placed) {
-      this.#place(line);
-    } else if (viewport.atEnd) {
-      this.#followEnd(line, position.firstUnseen(line, news, !this.#visible, Date.now()));
-    } else {
-      viewport.restore();
-    }
-    if (this.autoScroll.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
-      this.#beginAnew(line, true);
-    }
-    this.#read();
-  }
-
-  /** @param {Timeline} line */
-  #drawList(line) {
-    const { newAfter, target } = this.position;
-    this.list.show({ line, me: this.state.me, newAfter: newAfter ?? 0, target, editing: this.composer.edit?.id });
-    line.related.fetch().then((again) => again && line === this.state.line && this.show());
-  }
-
-  /**
-   * followEnd scrolls to the end. A hidden list stops at the line "New", where the user will want to read on.
-   * @param {Timeline} line @param {number} [unseen] the first message that the user cannot have seen
-   */
-  #followEnd(line, unseen) {
-    const { list, position, autoScroll } = this;
-    const { viewport } = list;
-    const first = unseen ?? position.begunAt;
-    viewport.toEnd();
-    if (!first || !viewport.beginsAbove(first)) {
-      return;
-    }
-    if (!unseen || !this.#visible) {
-      position.newAfter = first - 1;
-      this.#drawList(line);
-      viewport.bring(list.mark ?? list.find(first) ?? list.view, 0);
-      if (unseen || !this.#askedForUnread) {
-        autoScroll.noteStop(!this.#visible);
-      }
-    } else if (autoScroll.noteRush()) {
-      position.newAfter = line.room.read;
-      this.#drawList(line);
-      viewport.toEnd();
-    }
-  }
-
-  /**
-   * place scrolls to where the user was, to the target, to the first unread message, or to the end.
-   * @param {Timeline} line
-   */
-  #place(line) {
-    const { list, position } = this;
-    if (!line.begun || line.wanted !== null) {
-      return;
-    }
-    if (this.sought === null && !list.mark && !line.current && !line.apart) {
-      list.viewport.toEnd(); // until the unread messages are here
-      return;
-    }
-    const missing = position.aim(line, this.state.mentionsIn(line.room.id));
-    if (missing !== null) {
-      const shown = line.around(missing).then(() => this.show());
-      shown.catch(() => {}); // the next connection enters the room again
-      return;
-    }
-    if (this.#followIntoThread(line)) {
-      return;
-    }
-    position.placed = true;
-    this.#hasReadOn = false;
-    const { target, resumed } = position;
-    if (resumed) {
-      list.viewport.put(line.nearest(resumed.id), resumed.offset);
-      if (this.#wasAtEnd) {
-        this.autoScroll.noteStop(false);
-      }
-      this.#scrolled();
-      return;
-    }
-    if (target !== null && !list.find(target)) {
-      this.tell(say("The message that the link leads to is no longer here."));
-      if (this.state.mentionsIn(line.room.id).includes(target)) {
-        this.on.saw(line.room.id, [target]); // any other id may be that of a message which is still to come
-      }
-    }
-    const message = target === null ? null : list.find(line.nearest(target));
-    const first = message ?? (line.skips ? null : list.mark);
-    if (first && !message) {
-      position.beginAtUnread(line);
-    }
-    if (first) {
-      list.viewport.bring(first, message ? 0.5 : 0);
-      if (!message && !this.#askedForUnread) {
-        this.autoScroll.noteStop(false);
-      }
-      this.linkFocus.give("room", message);
-      this.#scrolled();
-    } else {
-      list.viewport.toEnd();
-    }
-  }
-
-  /**
-   * followIntoThread aims at the first message of a thread in the place of a folded reply. After a link, it also opens
-   * that thread.
-   * @param {Timeline} line
-   * @returns whether the view is drawn again before it can be placed
-   */
-  #followIntoThread(line) {
-    const { position } = this;
-    const { target } = position;
-    if (target === null || position.resumed || !line.room.folds || line.find(target)) {
-      return false;
-    }
-    const reply = line.related.message(target);
-    const again = () => position === this.position && this.show();
-    if (reply === undefined) {
-      line.related.fetch().then((fetched) => fetched && again());
-      return true;
-    }
-    const root = reply?.in_thread && reply.thread;
-    if (root) {
-      position.target = root;
-      const isTyping = document.activeElement === this.composer.box && this.composer.box.value !== "";
-      const open = () => this.on.openThread(root, { target: reply.id, keepFocus: isTyping });
-      queueMicrotask(() => position === this.position && position.linked && open());
-      line.around(root).then(again, () => {}); // the next connection enters the room again
-    }
-    return Boolean(root);
-  }
-
-  /** toEnd shows the newest messages if they are not drawn, and reports whether it has. What it skips stays unread. */
-  #toEnd() {
-    const { line } = this.state;
-    if (line?.apart) {
-      this.#beginAnew(line, true);
-      this.list.view.focus({ preventScroll: true }); // the message with the focus is gone
-      return true;
-    }
-    return false;
-  }
-
-  /** toNewest shows the end of the room, also if older messages are shown apart from it. All messages count as read. */
-  toNewest() {
-    const { line } = this.state;
-    if (!line) {
-      return;
-    }
-    this.on.skip(line.room);
-    history.replaceState(history.state, "", "#" + line.room.id); // the address has led to another message
-    if (line.apart || line.wanted !== null) {
-      this.#beginAnew(line, true);
-    } else {
-      Object.assign(this.position, { target: null, resumed: null, seeksMentions: false, begunAt: undefined });
-      this.list.viewport.toEnd();
-      this.#read();
-    }
-  }
-
-  #toUnread() {
-    if (this.state.line) {
-      this.#beginAnew(this.state.line, false);
-      this.list.view.focus({ preventScroll: true }); // the button is gone
-    }
-  }
-
-  /** @param {Timeline} line @param {boolean} atEnd otherwise at the first unread message */
-  #beginAnew(line, atEnd) {
-    this.position = new ReadPosition(this.state.me.address, null);
-    this.position.seeksMentions = false;
-    this.autoScroll.reset();
-    this.#askedForUnread = !atEnd;
-    line.latest(atEnd);
-    this.on.refill(line.room.id);
-  }
-
-  /** markAsRead reads all messages, mentions and replies of the room. The view stays where it is. */
-  markAsRead() {
-    const { room } = this.state;
-    if (!room) {
-      return;
-    }
-    this.on.skip(room);
-    this.on.saw(room.id, this.state.mentionsIn(room.id));
-    this.on.readReplies(room);
-    this.position.newAfter = room.last;
-    this.show();
-    if (!this.composer.view.contains(document.activeElement)) {
-      this.list.view.focus({ preventScroll: true }); // the button is gone
-    }
-  }
-
-  /** scrolled notes what the user reads, and fetches more messages near the edges of the list. */
-  async #scrolled() {
-    const { line } = this.state;
-    const { viewport } = this.list;
-    this.#read();
-    if (!line?.begun || this.#fetching || !this.position.placed || !viewport.visible) {
-      return;
-    }
-    const { above, below } = viewport.outside;
-    const more = line.apart && below < 300 ? line.newer() : above < 300 && !line.whole ? line.older() : null;
-    if (more) {
-      this.#fetching = true;
-      await more.catch(() => {});
-      this.#fetching = false;
-      this.show();
-    }
-  }
-
-  /** read reports what the user has seen, and points to what is out of view. Nothing else reads messages unasked. */
-  #read() {
-    const { position, signposts } = this;
-    const { line, me } = this.state;
-    const { viewport } = this.list;
-    if (!line?.begun || !position.placed) {
-      position.lookAway();
-      return;
-    }
-    const { room } = line;
-    viewport.sync();
-    const screen = viewport.seen();
-    const atNewest = viewport.atEnd && !line.apart;
-    if (!this.#watching) {
-      position.lookAway();
-      const top = screen.begun.find((id) => !line.byTime(line.find(id)));
-      signposts.showAbove(top && unread(room) > 0 ? line.countUnseen(room.read, top, me.address) : 0);
-    } else {
-      position.see(line, screen);
-      const mentions = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
-      const seen = mentions.seen.filter((id) => screen.begun.includes(position.placeOf(line, id)));
-      if (seen.length > 0) {
-        this.on.saw(room.id, seen);
-      }
-      const upTo = position.readUpTo(line);
-      this.#hasReadOn ||= upTo > room.read;
-      this.on.read(room, upTo);
-      const linked = room.history ? mentions : { above: [], below: [], folded: [] };
-      signposts.showMentions(room.id, { ...linked, below: atNewest ? [] : linked.below });
-      signposts.showAbove(position.unreadAbove(line));
-    }
-    const passed = Math.max(room.read, ...viewport.onScreen().ended.filter((id) => !line.byTime(line.find(id))));
-    const below = unread(room) > 0 ? line.countUnseen(passed, Infinity, me.address) : 0;
-    signposts.showBelow(atNewest, below, below > 0 && !this.catchingUp);
-    this.list.newLine.button.hidden = unread(room) === 0;
-    floatDay(this.list.view);
+    this.readingList.draw();
   }
 
   /** @param {import("../writing/outbox.js").Content} what */
@@ -537,8 +207,8 @@ export class Conversation {
     const line = this.state.timeline(this.state.current ?? "");
     const hasUnread = unread(line.room) > 0 && line.countUnseen(line.room.read, Infinity, this.state.me.address) > 0;
     if (!what.replaces && !hasUnread) {
-      this.toNewest();
-    } else if (!what.replaces && !this.list.viewport.atEnd) {
+      this.readingList.toNewest();
+    } else if (!what.replaces && !this.readingList.viewport.atEnd) {
       toast(say("Your message goes below the unread ones."));
     }
     this.outbox.add(line, what);

@@ -6,10 +6,8 @@ export class MessageKeys {
   /**
    * @param {import("../reading/viewport.js").Viewport} viewport of the list
    * @param {(forward: boolean) => void} leave the focus is to go to what is after the list, or before it
-   * @param {() => boolean} [toEnd] shows the newest messages if they are not drawn, and reports whether it has
    */
-  constructor(viewport, leave, toEnd = () => false) {
-    this.toEnd = toEnd;
+  constructor(viewport, leave) {
     this.viewport = viewport;
     this.view = viewport.list;
     this.leave = leave;
@@ -68,7 +66,7 @@ export class MessageKeys {
    */
   #walk(e) {
     const up = e.key === "ArrowUp";
-    if (actOnMessage(e) || (e.key === "End" && !e.ctrlKey && this.toEnd())) {
+    if (actOnMessage(e)) {
       e.preventDefault();
     } else if ((e.key === "Escape" && !e.shiftKey) || (e.ctrlKey && (e.key === "End" || e.key === "Home"))) {
       e.preventDefault();

@@ -1,6 +1,6 @@
 // The list of a room's messages, with their days and groups.
 
-import { beginning, dayHeading, dayName, NewLine } from "./dividers.js";
+import { beginning, dayHeading, dayName } from "./dividers.js";
 import { el, fill, renew } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { addActions, mayCorrect, messageView, unsentView } from "./message.js";
@@ -8,7 +8,6 @@ import { MessageKeys } from "./messagekeys.js";
 import { uploads } from "../writing/outbox.js";
 import { afterPaint } from "../base/paint.js";
 import { annotate } from "./replies.js";
-import { Viewport } from "../reading/viewport.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -33,27 +32,19 @@ export class MessageList {
   #opensWithMany = false;
 
   /**
+   * @param {import("../reading/readinglist.js").ReadingList} list scrolls the messages
    * @param {import("./message.js").MessageActions & import("./message.js").UnsentActions &
-   *   {markAsRead: () => void, setUp: (field: import("./dividers.js").Field) => void} &
-   *   {scrolled: () => void, leave: (forward: boolean) => void, toEnd: () => boolean}} on
+   *   {setUp: (field: import("./dividers.js").Field) => void, leave: (forward: boolean) => void}} on
    *   leave: the focus is to go to what is after the list, or before it
    */
-  constructor(on) {
+  constructor(list, on) {
     this.on = on;
-    this.view = el("section", {
-      "aria-label": say("Messages"),
-      role: "region",
-      tabindex: "0",
-      class: "messages",
-      onscroll: on.scrolled,
-    });
-    this.viewport = new Viewport(this.view);
-    this.keys = new MessageKeys(this.viewport, on.leave, on.toEnd);
-    this.newLine = new NewLine(on.markAsRead);
+    this.view = list.view;
+    this.newLine = list.newLine;
+    this.keys = new MessageKeys(list.viewport, on.leave);
   }
 
   clear() {
-    this.viewport.reset();
     this.#days.clear();
     this.keys.reset();
     this.#views = new WeakMap();
@@ -68,7 +59,6 @@ export class MessageList {
     if (focused?.localName === "article" && !focused.isConnected) {
       document.getElementById(focused.id)?.focus({ preventScroll: true }); // the message was drawn anew
     }
-    this.viewport.partial = scene.line.apart;
   }
 
   /** @param {Scene} scene */
@@ -179,15 +169,5 @@ export class MessageList {
     this.keys.drawn(view);
     this.#views.set(m, { shows, view, nth: joined ? joined.nth + 1 : 0, since: joined?.since ?? at });
     return view;
-  }
-
-  /** mark is the line above new messages, if it is drawn. */
-  get mark() {
-    return this.view.contains(this.newLine.view) ? this.newLine.view : null;
-  }
-
-  /** @param {number | undefined} id of a message */
-  find(id) {
-    return document.getElementById("m" + id);
   }
 }

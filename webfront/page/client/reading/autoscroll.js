@@ -1,5 +1,5 @@
-// A visible list keeps showing its newest message, unless the user has scrolled away. Rooms and threads share these
-// rules: what rushes past is not read, and a list that the page has stopped moves on once nobody attends to it.
+// A visible list keeps showing its newest message, unless the user has scrolled away. What rushes past is not read, and
+// a list that the page has stopped moves on once nobody attends to it.
 
 import { glance } from "./position.js";
 

@@ -1,4 +1,4 @@
-// When a message is on the screen. Rooms and threads share this rule.
+// When a message is on the screen.
 
 const edgeTolerance = 5; // pixels of a message, at the edge of the view, that hold no text
 

@@ -1,15 +1,18 @@
-// The buttons that float over a conversation and lead to what is out of view: unread messages and mentions above
+// The buttons that float over a list and lead to what is out of view: unread and urgent messages above
 // or below, and the newest messages.
 
 import { button, el, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { say } from "../languages/words.js";
 
+/** @param {number} count Infinity: the server has stopped counting, at 100 */
+const countText = (count) => (count === Infinity ? "99+" : String(count));
+
 export class Signposts {
-  #mentions = el("a", { class: "button", hidden: true });
-  #mentionsBelow = el("a", { class: "button", hidden: true });
-  #mentionsInThreads = el("a", { class: "button", hidden: true });
-  below = el("div", { class: "below" }, this.#mentionsBelow);
+  #urgent = el("a", { class: "button", hidden: true });
+  #urgentBelow = el("a", { class: "button", hidden: true });
+  #urgentInThreads = el("a", { class: "button", hidden: true });
+  below = el("div", { class: "below" }, this.#urgentBelow);
   #newestName = el("span", { class: "unseen" });
   #beforeUnread = false; // the round button leads to the first unread message
   #count = el("span", { class: "count", hidden: true });
@@ -18,12 +21,12 @@ export class Signposts {
 
   /** @param {Record<"toUnread" | "toNewest" | "markAsRead", () => void>} on */
   constructor(on) {
-    this.#unread = button("", on.toUnread, { hidden: true });
-    this.#markAsRead = button(say("Mark as read"), on.markAsRead, { hidden: true });
-    this.above = el("div", { class: "above" }, this.#unread, this.#markAsRead, this.#mentions);
-    this.above.append(this.#mentionsInThreads);
+    this.#unread = button("", () => on.toUnread(), { hidden: true });
+    this.#markAsRead = button(say("Mark as read"), () => on.markAsRead(), { hidden: true });
+    this.above = el("div", { class: "above" }, this.#unread, this.#markAsRead, this.#urgent);
+    this.above.append(this.#urgentInThreads);
     // The second click of a double click must not skip what the first one has led to.
-    const down = (/** @type {MouseEvent} */ e) => e.detail < 2 && (this.#beforeUnread ? on.toUnread : on.toNewest)();
+    const down = (/** @type {MouseEvent} */ e) => e.detail < 2 && (this.#beforeUnread ? on.toUnread() : on.toNewest());
     this.newest = button(this.#newestName, down, { class: "newest" });
     this.newest.append(icon("down"), this.#count);
     this.#count.setAttribute("aria-hidden", "true");
@@ -32,7 +35,7 @@ export class Signposts {
 
   clear() {
     this.showAbove(0);
-    this.showMentions("", { above: [], below: [], folded: [] });
+    this.showUrgent("", { above: [], below: [], folded: [] });
     this.showBelow(true, 0);
   }
 
@@ -40,25 +43,25 @@ export class Signposts {
   showAbove(unread) {
     this.#unread.hidden = unread === 0;
     this.#markAsRead.hidden = unread === 0;
-    setText(this.#unread, unread > 0 ? say("Unread above: {0} ↑", unread) : "");
+    setText(this.#unread, unread > 0 ? say("Unread above: {0} ↑", countText(unread)) : "");
   }
 
-  /** @param {string} room @param {Record<"above" | "below" | "folded", number[]>} mentions that are out of view */
-  showMentions(room, { above, below, folded }) {
-    this.#mentionsInThreads.hidden = folded.length === 0;
+  /** @param {string} room @param {Record<"above" | "below" | "folded", number[]>} ids of messages that are out of view */
+  showUrgent(room, { above, below, folded }) {
+    this.#urgentInThreads.hidden = folded.length === 0;
     if (folded.length > 0) {
-      this.#mentionsInThreads.href = "#" + room + "/" + Math.min(...folded);
-      setText(this.#mentionsInThreads, say("Mentions in threads: {0}", folded.length));
+      this.#urgentInThreads.href = "#" + room + "/" + Math.min(...folded);
+      setText(this.#urgentInThreads, say("Urgent in threads: {0}", folded.length));
     }
-    this.#mentions.hidden = above.length === 0;
+    this.#urgent.hidden = above.length === 0;
     if (above.length > 0) {
-      this.#mentions.href = "#" + room + "/" + Math.max(...above);
-      setText(this.#mentions, say("Mentions above: {0} ↑", above.length));
+      this.#urgent.href = "#" + room + "/" + Math.max(...above);
+      setText(this.#urgent, say("Urgent above: {0} ↑", above.length));
     }
-    this.#mentionsBelow.hidden = below.length === 0;
+    this.#urgentBelow.hidden = below.length === 0;
     if (below.length > 0) {
-      this.#mentionsBelow.href = "#" + room + "/" + Math.min(...below);
-      setText(this.#mentionsBelow, say("Mentions below: {0} ↓", below.length));
+      this.#urgentBelow.href = "#" + room + "/" + Math.min(...below);
+      setText(this.#urgentBelow, say("Urgent below: {0} ↓", below.length));
     }
   }
 
@@ -72,8 +75,8 @@ export class Signposts {
     this.newest.title = beforeUnread ? say("First unread message") : say("Newest messages");
     setText(this.#newestName, this.newest.title);
     this.newest.hidden = atEnd;
-    this.newest.setAttribute("aria-description", unread > 0 ? say("{0} unread", unread) : "");
+    this.newest.setAttribute("aria-description", unread > 0 ? say("{0} unread", countText(unread)) : "");
     this.#count.hidden = unread === 0;
-    this.#count.dataset.count = unread > 999 ? "999+" : String(unread);
+    this.#count.dataset.count = unread > 999 && unread < Infinity ? "999+" : countText(unread);
   }
 }

@@ -11,7 +11,7 @@ const idOf = (article) => (article.matches(".unsent") ? 0 : Number(article.id.sl
 
 export class Viewport {
   atEnd = true; // the view follows the last message
-  partial = false; // the room has messages after the last one that is drawn
+  partial = false; // there are messages after the last one that is drawn
   /** @type {{id: number, offset: number}[]} the messages in view, with their distance from its top */
   #anchors = [];
   #noted = { width: 0, height: 0, top: 0 };
@@ -21,12 +21,14 @@ export class Viewport {
   #jumped = false; // the list was scrolled in another way since the last call of seen
 
   /**
-   * @param {HTMLElement} list scrolls, and has an article for each message
-   * @param {string} [prefix] the letter before the id of a message in that of its article
+   * @param {HTMLElement} list scrolls
+   * @param {string} prefix the letter before the id of a message in that of its element
+   * @param {string} [entries] selects these elements
    */
-  constructor(list, prefix = "m") {
+  constructor(list, prefix, entries = "article") {
     this.list = list;
     this.prefix = prefix;
+    this.entries = entries;
     list.addEventListener("wheel", () => (this.#byHand = true), { passive: true });
     list.addEventListener("pointerdown", (e) => (this.#byHand = e.pointerType !== "mouse"));
     list.addEventListener("keydown", () => (this.#byHand = false));
@@ -47,6 +49,11 @@ export class Viewport {
   /** anchor is the message that the user reads, or has read when the list was last visible. */
   get anchor() {
     return this.#anchors.at(0);
+  }
+
+  /** lastEntry is the id of the last message's element. */
+  get lastEntry() {
+    return [...this.list.querySelectorAll(this.entries)].at(-1)?.id;
   }
 
   /** outside has how many pixels of the list are above the view, and below it. */
@@ -73,7 +80,7 @@ export class Viewport {
 
   /** restore puts what was in view back in its place. */
   restore() {
-    const anchor = this.#anchors.find(({ id }) => this.#find(id));
+    const anchor = this.#anchors.find(({ id }) => this.find(id));
     if (this.atEnd) {
       this.toEnd();
     } else if (anchor && this.visible) {
@@ -85,10 +92,14 @@ export class Viewport {
     }
   }
 
-  /** @param {number} id of a message @param {number} offset in pixels from the top of the view */
+  /** @param {number} id of a message @param {number} [offset] in pixels from the top of the view; default: centred */
   put(id, offset) {
-    const message = this.#find(id);
-    this.#scrollBy(message ? this.#offsetOf(message) - offset : 0);
+    const message = this.find(id);
+    if (message && offset === undefined) {
+      this.bring(message, 0.5);
+    } else {
+      this.#scrollBy(message ? this.#offsetOf(message) - (offset ?? 0) : 0);
+    }
   }
 
   /**
@@ -109,7 +120,7 @@ export class Viewport {
 
   /** @param {number} id of a message @returns where its middle is; null: it is not drawn */
   side(id) {
-    const message = this.#find(id);
+    const message = this.find(id);
     if (!message) {
       return null;
     }
@@ -119,7 +130,7 @@ export class Viewport {
 
   /** @param {number} id of a message */
   beginsAbove(id) {
-    const message = this.#find(id);
+    const message = this.find(id);
     return message !== null && this.#offsetOf(message) < 0;
   }
 
@@ -149,14 +160,14 @@ export class Viewport {
 
   #articlesInView() {
     const view = this.list.getBoundingClientRect();
-    const all = [...this.list.querySelectorAll("article")];
+    const all = [...this.list.querySelectorAll(this.entries)];
     const first = bisect(all, (article) => !isAbove(article.getBoundingClientRect(), view));
     const end = bisect(all, (article) => isBelow(article.getBoundingClientRect(), view));
     return all.slice(first, end).filter((article) => idOf(article) > 0);
   }
 
-  /** @param {number} id */
-  #find(id) {
+  /** @param {number | undefined} id @returns {HTMLElement | null} */
+  find(id) {
     return this.list.querySelector("#" + this.prefix + id);
   }
 

@@ -226,8 +226,7 @@ export class Chat {
     if (was.id && now.rewinds !== was.rewinds) {
       this.marks.rewound(r.id);
       if (r.id === state.current) {
-        this.conversation.position.newAfter = now.read;
-        this.conversation.position.lookAway();
+        this.conversation.reader.rewound(now.read);
       }
     }
     if ((now.imports?.at(-1)?.[1] ?? 0) > (was.imports?.at(-1)?.[1] ?? 0)) {
@@ -396,7 +395,7 @@ export class Chat {
     this.rememberPlace();
     navigation.arrive();
     const again = id !== null && id === this.state.current && !message && !navigation.returned;
-    if (again && conversation.catchingUp) {
+    if (again && conversation.reader.catchingUp) {
       this.frame.show(navigation.key); // a click on the open room does not page through its unread messages
     } else {
       this.show(id, message, !again);
@@ -416,7 +415,7 @@ export class Chat {
     if (this.state.current) {
       this.thread.rememberPlace();
     }
-    const here = this.conversation.place;
+    const here = this.conversation.reader.place;
     if (here) {
       this.navigation.remember({ ...here, held: this.marks.held === here.room });
     }

@@ -58,7 +58,8 @@ export async function enterRoom(chat, id, message = null) {
     }
     // Without a connection the next one enters the room again.
     setTimeout(
-      () => chat.connection.connected && id === chat.state.current && enterRoom(chat, id, chat.conversation.sought),
+      () =>
+        chat.connection.connected && id === chat.state.current && enterRoom(chat, id, chat.conversation.reader.sought),
       retryAfter,
     );
   }

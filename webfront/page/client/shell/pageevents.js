@@ -50,7 +50,8 @@ function keyPressed(chat, e) {
     e.preventDefault();
     showShortcuts();
   } else if (e.key === "Escape" && e.shiftKey && !document.querySelector("dialog[open]")) {
-    (chat.thread.view.contains(document.activeElement) ? chat.thread.reader : chat.conversation).markAsRead();
+    const inThread = chat.thread.view.contains(document.activeElement);
+    (inThread ? chat.thread.list : chat.conversation.readingList).markAsRead();
   } else if (e.key === "Escape" && !isInputMethodKey(e) && e.target === chat.list.box && chat.state.current) {
     chat.view?.classList.add("inroom");
     chat.conversation.focus();

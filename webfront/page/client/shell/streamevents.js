@@ -212,7 +212,7 @@ function applyState(chat, t) {
     }
     openLinkedRoomForm(chat);
   } else {
-    enterRoom(chat, chat.state.current, chat.conversation.sought);
+    enterRoom(chat, chat.state.current, chat.conversation.reader.sought);
   }
   chat.list.show();
   chat.list.offer();

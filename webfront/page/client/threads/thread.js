@@ -1,12 +1,13 @@
 // The thread in the panel: a message with all its replies, and a box to write in.
 
 import { Composer } from "../writing/composer.js";
-import { button, el, fill, setText } from "../base/dom.js";
+import { button, el, fill, renew, setText } from "../base/dom.js";
 import { mayCorrect, messageView, unsentView } from "../messages/message.js";
 import { MessageKeys } from "../messages/messagekeys.js";
 import { toast } from "../base/parts.js";
 import { annotate, replyCount } from "../messages/replies.js";
-import { ThreadMessages } from "./threadmessages.js";
+import { ReadingList } from "../reading/readinglist.js";
+import { maxOutlined, ThreadMessages } from "./threadmessages.js";
 import { ThreadReader } from "./threadreader.js";
 import { locales, say } from "../languages/words.js";
 
@@ -30,6 +31,8 @@ export class ThreadPanel {
   name = say("Thread");
   /** @type {ThreadMessages | null} null: the panel shows something else */
   #thread = null;
+  /** @type {ThreadReader | null} of that thread */
+  #reader = null;
   #asked = 0; // the message whose thread the user has asked for
   #target = 0; // the reply that a link leads to
   #takesFocus = true;
@@ -66,7 +69,7 @@ export class ThreadPanel {
       ...conversation.list.on,
       reply: (m) => this.composer.reply(m),
       edit: (m) => this.composer.beginEdit(m),
-      unread: (m) => (m.in_thread ? this.reader.markAsUnread(m.id) : conversation.list.on.unread(m)),
+      unread: (m) => (m.in_thread ? this.#reader?.markAsUnread(m.id) : conversation.list.on.unread(m)),
       rewrite: (d) => this.#rewrite(d),
       sendAnew: (d) => {
         chat.outbox.drop(d);
@@ -74,20 +77,16 @@ export class ThreadPanel {
       },
       tell,
     };
-    this.reader = new ThreadReader(
-      chat,
-      (thread) => this.#elements(thread),
-      (part) => this.#load(part),
-    );
-    const { list, viewport, signposts } = this.reader;
+    const { signal } = chat.listeners;
+    this.list = new ReadingList(el("div", { class: "messages", tabindex: "0" }), signal, "t");
+    const { view: list, viewport, signposts } = this.list;
     this.keys = new MessageKeys(viewport, () => this.#leaveList());
-    this.earlier = button(say("Show earlier messages"), () => this.#load("earlier"), { class: "earlier" });
-    this.later = button(say("Show later messages"), () => this.#load("later"), { class: "later" });
+    this.earlier = button(say("Show earlier messages"), () => this.load("earlier"), { class: "earlier" });
+    this.later = button(say("Show later messages"), () => this.load("later"), { class: "later" });
     const region = { role: "region", class: "thread", "aria-label": this.name };
     this.view = el("section", region, signposts.above, list, signposts.newest, this.said, this.composer.view);
     this.view.addEventListener("click", (e) => this.#clickedInside(e));
     this.composer.takeFilesFrom(this.view);
-    const { signal } = chat.listeners;
     addEventListener("click", (e) => this.#clicked(e), { signal });
     addEventListener("storage", (e) => this.#stored(e), { signal });
   }
@@ -100,7 +99,7 @@ export class ThreadPanel {
   /** @returns {ThreadPlace | undefined} */
   get #place() {
     const thread = this.#thread;
-    return thread ? { room: thread.line.room.id, root: thread.root, anchor: this.reader.anchor } : undefined;
+    return thread ? { room: thread.line.room.id, root: thread.root, anchor: this.#reader?.anchor } : undefined;
   }
 
   /** rememberPlace keeps the open thread with the entry of the browser's history that the user leaves. */
@@ -214,12 +213,14 @@ export class ThreadPanel {
   /** @param {Room} room @returns {import("../shell/panel.js").Content} */
   open(room) {
     this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked, this.chat.state.me.address);
-    this.reader.open(this.#thread, this.#resumed);
+    this.#reader = new ThreadReader(this, this.#thread, this.#resumed);
+    this.list.open(this.#reader, this.#resumed?.newFrom);
     this.keys.reset();
+    fill(this.list.view);
     fill(this.said);
     this.composer.show(room);
     this.#drawHeader(this.#thread);
-    this.#load();
+    this.load();
     return {
       view: this.view,
       subtitle: this.#room,
@@ -234,7 +235,9 @@ export class ThreadPanel {
       },
       close: () => {
         this.#thread = null;
-        this.reader.open(null);
+        this.#reader = null;
+        this.list.open(null);
+        fill(this.list.view);
       },
     };
   }
@@ -242,23 +245,24 @@ export class ThreadPanel {
   /** @param {import("../server/api.js").Told} t is any event of the stream */
   told(t) {
     if (this.#thread?.told(t)) {
-      this.#load();
+      this.load();
     }
   }
 
   /** @param {"newest" | "earlier" | "later"} [part] of the replies */
-  async #load(part = "newest") {
+  async load(part = "newest") {
     const earlier = part === "earlier";
     const thread = this.#thread;
+    const reader = this.#reader;
     const { draftKey } = this.composer;
     const focused = [this.earlier, this.later].find((more) => more === document.activeElement);
-    const firstUnread = this.reader.unreadEarlier().at(0)?.id ?? Infinity;
+    const firstUnread = reader?.unreadEarlier().at(0)?.id ?? Infinity;
     try {
       if (part === "later") {
         await thread?.loadLater();
       } else {
         await thread?.load(earlier, (root, before) =>
-          earlier ? firstUnread < before : this.reader.needs(thread.line.room, root, before),
+          earlier ? firstUnread < before : Boolean(reader?.needs(root, before)),
         );
       }
     } catch (e) {
@@ -267,7 +271,7 @@ export class ThreadPanel {
           this.said,
           e instanceof Error ? e.message : String(e),
           " ",
-          button(say("Try again"), () => this.#load(part)),
+          button(say("Try again"), () => this.load(part)),
         );
       }
       return;
@@ -280,7 +284,7 @@ export class ThreadPanel {
       this.#followRoot(thread.root, draftKey);
       this.chat.showRoom(thread.line.room.id);
       if (focused && !focused.isConnected) {
-        this.reader.list.focus({ preventScroll: true });
+        this.list.view.focus({ preventScroll: true });
       }
     }
   }
@@ -305,7 +309,10 @@ export class ThreadPanel {
     if (this.#thread) {
       this.composer.show(this.#thread.line.room);
       this.#drawHeader(this.#thread);
-      this.reader.draw();
+      this.list.draw();
+      if (this.#thread.later.length > maxOutlined && this.list.placed) {
+        this.list.toEnd();
+      }
     }
   }
 
@@ -317,8 +324,8 @@ export class ThreadPanel {
     setText(this.#follow, follows ? say("Unfollow thread") : say("Follow thread"));
   }
 
-  /** @param {ThreadMessages} thread */
-  #elements(thread) {
+  /** @param {ThreadMessages} thread @param {Message[]} news the replies that the line "New" counts */
+  drawMessages(thread, news) {
     const { line, root, count } = thread;
     const { first, replies, unsent } = thread.current();
     /** @type {Element[]} */
@@ -340,10 +347,9 @@ export class ThreadPanel {
     if (thread.earlier) {
       all.push(this.earlier);
     }
-    const { news, newLine } = this.reader;
     replies.forEach((m, i) => {
       if (m === news[0]) {
-        all.push(newLine.show(news.length, new Date(m.at)));
+        all.push(this.list.newLine.show(news.length, new Date(m.at)));
       }
       add(m, replies[i - 1]);
     });
@@ -355,7 +361,7 @@ export class ThreadPanel {
       view.id = "t" + d.key;
       all.push(view);
     }
-    return all;
+    renew(this.list.view, ...all);
   }
 
   /** @param {Timeline} line @param {Message} m @param {boolean} quotes it is not obvious what the message answers */
@@ -382,11 +388,13 @@ export class ThreadPanel {
   #send(what) {
     const { state, outbox } = this.chat;
     const line = state.timeline(state.current ?? ""); // the panel may have closed while the box loaded the emoji
-    this.reader.held = false;
-    if (!what.replaces && this.reader.catchingUp) {
+    if (this.#reader) {
+      this.#reader.held = false;
+    }
+    if (!what.replaces && this.#reader?.countUnread().below) {
       toast(say("Your message goes below the unread ones."));
     } else if (!what.replaces) {
-      this.reader.showEnd();
+      this.list.toEnd();
     }
     const folded = what.replaces ? !line.find(what.replaces) : !what.also_in_room;
     const placed = { ...what, foldedUnder: line.room.folds && folded ? this.#asked : undefined };

@@ -137,8 +137,8 @@ function threadRow({ state, marks, threadMarks }, { room, name, root, replies, r
   const head = el("div", {}, el("bdi", {}, name), " ", el("small", {}, facts), " ", badge);
   const gone = el("p", { class: "erased" }, say("A message that is not available"));
   const read = () => {
-    const mentions = state.mentionsIn(room).filter((id) => recent.includes(id));
-    state.known(mentions.length > 0 ? [room] : []).forEach((known) => marks.sawInThread(known, mentions));
+    const awaited = state.awaitedIn(room).filter((id) => recent.includes(id));
+    state.known(awaited.length > 0 ? [room] : []).forEach((known) => marks.sawInThread(known, awaited));
     threadMarks.markAsRead(room, root, Math.max(root, ...recent));
   };
   const markAsRead = unread > 0 && iconButton("check", say("Mark as read"), read);
