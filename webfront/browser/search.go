@@ -45,6 +45,10 @@ type Found struct {
 	// Only for a topic feed.
 	Seen event.Offset `json:"seen,omitempty"`  // later hits by other people are new
 	AsOf event.Offset `json:"as_of,omitempty"` // the search has seen the log up to here
+	// After continues a page that was asked for with after, 0: it has the newest hit.
+	After event.Offset `json:"after,omitempty"`
+	// NewAfter answers the parameter seen: no hit up to this offset is new.
+	NewAfter event.Offset `json:"new_after,omitempty"`
 	// LostRooms counts the rooms that the topic feed names, and that the user can no longer search.
 	LostRooms int `json:"lost_rooms,omitempty"`
 }
@@ -92,17 +96,24 @@ func (c *call) searchMessages() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
+// offsetParameter returns a parameter of the request, or 0 if that lacks it.
+func (c *call) offsetParameter(name string) (event.Offset, error) {
+	value := c.r.URL.Query().Get(name)
+	n, err := strconv.ParseUint(cmp.Or(value, "0"), 10, 63)
+	if err != nil {
+		return 0, chat.Refuse(chat.CodeInvalid, "%s=%q is not a number", name, value)
+	}
+	return event.Offset(n), nil
+}
+
 // search returns the page that the request asks for, once it is recorded.
 func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery, scope roomScope) (Found, error) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
 	ask.Limit = hitsPerPage + 1
-	if v := c.r.URL.Query().Get("before"); v != "" {
-		n, err := strconv.ParseUint(v, 10, 63)
-		if err != nil {
-			return Found{}, chat.Refuse(chat.CodeInvalid, "before=%q is not a number", v)
-		}
-		ask.Before = event.Offset(n)
+	var err error
+	if ask.Before, err = c.offsetParameter("before"); err != nil {
+		return Found{}, err
 	}
 	isLost := func(room event.RoomID) bool { return !st.Rights(room, c.ticket.User).ReadHistory }
 	searched := slices.DeleteFunc(slices.Clone(asked.Rooms), isLost) // since a topic feed was saved
@@ -114,7 +125,6 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 	}
 	var hits []search.Hit
 	var files *filesearch.Search
-	var err error
 	if len(searched) > 0 {
 		hits, files, err = c.find(ctx, st, ask, scope)
 	}
@@ -130,6 +140,10 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 	if len(hits) > hitsPerPage {
 		hits = hits[:hitsPerPage]
 		out.Before = hits[hitsPerPage-1].Offset
+	}
+	if ask.Oldest {
+		out.Before, out.After = 0, out.Before
+		slices.Reverse(hits)
 	}
 	found := c.gate().SearchWithFiles(files)
 	for _, h := range hits {

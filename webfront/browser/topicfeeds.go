@@ -2,10 +2,12 @@ package browser
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
+	"time"
 
 	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
@@ -13,6 +15,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/search"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/topicfeeds"
 )
@@ -20,6 +23,7 @@ import (
 const (
 	maxMatchesToRead = 50 // in one request
 	roomsReadAtOnce  = 10
+	firstNewWithin   = 2 * time.Second
 )
 
 // searchTopicFeed answers with a page of a topic feed.
@@ -33,8 +37,7 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 	out := Found{Hits: []Hit{}}
 	feed, err := topicfeeds.Compile(st, user, &all[i], c.front.reader.Names)
 	if err == nil {
-		reader := topicfeeds.ReaderOf(st, user)
-		out, err = c.search(st, &feed.Asked, feed.Query, func(id event.RoomID) bool { return reader.Covers(feed, id) })
+		out, err = c.topicFeedPage(st, feed)
 	} else if id == event.TopicFeedWords { // the user has none
 		err = nil
 	}
@@ -47,6 +50,54 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 		out.AsOf = st.Offset()
 	}
 	return answer.JSON(c.w, http.StatusOK, out)
+}
+
+// topicFeedPage returns the newest matches, or those before or after an offset.
+func (c *call) topicFeedPage(st *chat.State, feed *topicfeeds.Feed) (Found, error) {
+	after, errAfter := c.offsetParameter("after")
+	seen, errSeen := c.offsetParameter("seen")
+	if err := cmp.Or(errAfter, errSeen); err != nil {
+		return Found{}, err
+	}
+	parameters, query, reader := c.r.URL.Query(), feed.Query, topicfeeds.ReaderOf(st, c.ticket.User)
+	if parameters.Has("after") && parameters.Has("before") {
+		return Found{}, chat.Refuse(chat.CodeInvalid, "give either before or after")
+	}
+	query.Oldest, query.After = parameters.Has("after"), after
+	var newAfter event.Offset
+	if parameters.Has("seen") {
+		newAfter = c.newAfter(st, reader, feed, seen) // first, because the page is recorded
+	}
+	out, err := c.search(st, &feed.Asked, query, func(room event.RoomID) bool { return reader.Covers(feed, room) })
+	out.NewAfter = newAfter
+	return out, err
+}
+
+// newAfter returns the offset just before the first new match after seen. If the search fails or takes too long, it
+// returns how far it has got: the client then shows some matches that the user has seen, and skips none.
+func (c *call) newAfter(st *chat.State, reader *topicfeeds.Reader, feed *topicfeeds.Feed, seen event.Offset,
+) event.Offset {
+	ctx, cancel := context.WithTimeout(c.r.Context(), firstNewWithin)
+	defer cancel()
+	query := reader.NewQuery(feed)
+	query.Oldest, query.AsOf, query.Limit = true, st.Offset(), search.MaxMessages
+	query.PostedAfter = max(query.PostedAfter, min(seen, st.Offset()))
+	mayHaveNew := func(room event.RoomID) bool { return reader.MayHaveNew(feed, room) }
+	for {
+		hits, err := c.front.cfg.Pool.FindMessages(ctx, query, mayHaveNew)
+		for _, hit := range hits {
+			if reader.IsNew(feed, hit) {
+				return hit.Offset - 1
+			}
+			query.PostedAfter = hit.Offset
+		}
+		if err != nil {
+			return query.PostedAfter
+		}
+		if len(hits) < query.Limit {
+			return st.Offset()
+		}
+	}
 }
 
 func (c *call) asksForTopicFeed() bool { return c.r.URL.Query().Has("topic_feed") }

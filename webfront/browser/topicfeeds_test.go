@@ -90,6 +90,43 @@ func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
 	live.wantCounts(want)
 }
 
+func TestTopicFeedPagesForwardFromItsFirstNewMatch(t *testing.T) {
+	h, indexed := newIndexedHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	bob.saveTopicFeed("bonds", "bond")
+	var ids []uint64
+	for i := range hitsPerPage + 5 {
+		ids = append(ids, alice.says(lobby, fmt.Sprint("bond ", i)))
+	}
+	bob.ask("PUT", "/rooms/"+string(lobby)+"/read", body{"id": ids[1]}, nil, 204)
+	page := func(parameters ...any) (found Found) {
+		bob.ask("GET", "/messages?topic_feed=bonds&"+fmt.Sprint(parameters...), nil, &found, 200)
+		return found
+	}
+	first := page("after=", page("seen=0").NewAfter)
+	rest := page("after=", first.After)
+	var got []uint64
+	for _, hit := range slices.Backward(slices.Concat(rest.Hits, first.Hits)) {
+		got = append(got, hit.Message.ID)
+	}
+	if !slices.Equal(got, ids[2:]) || first.Before != 0 || rest.After != 0 {
+		t.Errorf("the pages have %v, want %v; before %d, after %d", got, ids[2:], first.Before, rest.After)
+	}
+	if next := page("seen=", rest.Hits[1].Offset); next.NewAfter != rest.Hits[0].Offset-1 {
+		t.Errorf("after what the tab has shown, matches are new after %d", next.NewAfter)
+	}
+	if none := page("seen=", rest.Hits[0].Offset); none.NewAfter != none.AsOf {
+		t.Errorf("without a new match, they are new after %d, want %d", none.NewAfter, none.AsOf)
+	}
+	indexed.behind.Store(true)
+	if unknown := page("seen=0"); unknown.NewAfter != unknown.Seen {
+		t.Errorf("while the index is behind, matches are new after %d, want %d", unknown.NewAfter, unknown.Seen)
+	}
+	for _, bad := range []string{"after=x", "seen=-1", "after=1&before=9"} {
+		bob.ask("GET", "/messages?topic_feed=bonds&"+bad, nil, nil, 400)
+	}
+}
+
 func TestSlowSearchStillGivesACount(t *testing.T) {
 	h, indexed := newIndexedHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")

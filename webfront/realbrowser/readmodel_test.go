@@ -41,6 +41,7 @@ type modelStep struct {
 }
 
 func (s *readScene) model() {
+	s.alice("PUT", "/me/topic-feeds/long", map[string]string{"name": "Long", "query": "long"}, &struct{}{})
 	m := &readModel{
 		readScene: s,
 		random:    rand.New(rand.NewPCG(*readSeed, 0)),
@@ -103,6 +104,7 @@ func (m *readModel) shuffledSteps() []modelStep {
 		{"writing while another room opens", m.writeEarly},
 		{"a reply", m.reply},
 		{"a followed thread", m.visitThread},
+		{"a topic feed and Back", m.visitTopicFeed},
 		{"folded replies", m.newReplies},
 		{"idle time", m.idle},
 		{"a panel", m.panel},
@@ -125,9 +127,15 @@ func (m *readModel) check(devices []*modelDevice) {
 		markers[room] = m.readMarker(room) // before the screens are asked, which may show more meanwhile
 		readReplies[room] = m.readReplies(room)
 	}
+	firstNew := m.firstNewMatch("long")
 	for _, d := range devices {
 		for _, key := range d.atRest().Seen {
 			m.seen[key] = true
+		}
+	}
+	for _, id := range m.unseen(m.rooms[0]) {
+		if id < firstNew && !m.seen[fmt.Sprintf("match %s/%d", m.rooms[0], id)] {
+			m.laptop.t.Fatalf("the first new match is %d, but %d was never on a screen", firstNew, id)
 		}
 	}
 	for room, marker := range markers {
@@ -212,6 +220,23 @@ func (m *readModel) roomAndBack(d *modelDevice, before screen) {
 	other := m.otherRoom(d)
 	d.activate(m.link(other))
 	d.showing(other)
+	d.goBack()
+	d.keepsPlace(before)
+}
+
+// visitTopicFeed reads a part of the matches, which are the messages of the long room, and may jump to the newest.
+func (m *readModel) visitTopicFeed(d *modelDevice, before screen) {
+	d.activate(`//nav//a[@href="#/topicfeed/long"]`)
+	d.find(matchList + "//li")
+	for range m.random.IntN(3) {
+		d.atRest()
+		d.scrollMatches(0.5 + m.random.Float64()) // more than a screen passes matches
+	}
+	d.atRest()
+	if m.random.IntN(2) == 0 {
+		d.activate(newestMatches)
+		d.atRest()
+	}
 	d.goBack()
 	d.keepsPlace(before)
 }

@@ -56,6 +56,7 @@ func TestReadState(t *testing.T) {
 	subtest("a hit by keyboard, Home and End", s.jumps)
 	subtest("a new room", s.newRoom)
 	subtest("a link to a message that is still to come", s.linkAhead)
+	subtest("catching up with a topic feed", s.catchingUpWithMatches)
 	subtest("model", s.model)
 }
 
@@ -224,6 +225,59 @@ func (s *readScene) catchingUp() {
 	b.click(messages + `/h2/button[@title="Jump to a date"]`)
 	b.click(`//dialog//button[.="The beginning"]`)
 	b.showingMessage(room, 1)
+}
+
+// catchingUpWithMatches reads more new matches than the stream names, screen by screen.
+func (s *readScene) catchingUpWithMatches() {
+	const matches = 150
+	b := s.laptop
+	b.request("PUT", "/me/topic-feeds/tape", map[string]any{"name": "Tape", "query": "tape"})
+	room := s.room("tape", matches)
+	b.click(topicFeedLink("Tape", matches))
+	shown := 0
+	for screens := 0; shown < matches; screens++ {
+		var ids []int
+		b.wait("further matches", func() bool {
+			b.atRest()
+			b.run(&ids, `return matchesOnScreen().map((key) => Number(key.split("/")[1]))`)
+			return len(ids) > 0 && ids[len(ids)-1] > shown
+		})
+		if ids[0] > shown+1 {
+			b.t.Fatalf("after match %d, the screen has %v", shown, ids)
+		}
+		shown = ids[len(ids)-1]
+		if screens == 5 {
+			b.click(lobby)
+			b.wait("the matches on the screen to be seen", func() bool { return s.firstNewMatch("tape") >= shown })
+			if first := s.firstNewMatch("tape"); first > shown+1 {
+				b.t.Fatalf("the matches before %d are seen, but only %d were shown", first, shown)
+			}
+			b.goBack()
+			b.find(matchList + "//li")
+			b.atRest()
+		}
+		b.scrollMatches(0.8)
+	}
+	b.find(topicFeedLink("Tape", 0))
+	if marker := s.readMarker(room); marker > 0 {
+		b.t.Errorf("the room is read up to %d", marker)
+	}
+	b.click(lobby)
+	b.request("DELETE", "/me/topic-feeds/tape", nil)
+}
+
+// firstNewMatch returns the id in its room of the first match that the server takes as new to Alice, or else 0.
+func (s *readScene) firstNewMatch(feed string) int {
+	var page struct {
+		NewAfter int `json:"new_after"`
+		Hits     []struct{ Message struct{ ID int } }
+	}
+	s.alice("GET", "/messages?seen=0&topic_feed="+feed, nil, &page)
+	s.alice("GET", fmt.Sprintf("/messages?topic_feed=%s&after=%d", feed, page.NewAfter), nil, &page)
+	if len(page.Hits) == 0 {
+		return 0
+	}
+	return page.Hits[len(page.Hits)-1].Message.ID
 }
 
 func (s *readScene) backToSearch() {

@@ -31,9 +31,17 @@ const screenProbe = `{
 			return at.bottom > view.top && at.top < view.bottom ? { id: Number(article.id.slice(1)) } : [];
 		});
 	};
+	window.matchesOnScreen = () => {
+		const view = document.querySelector("[role=region][aria-label=Matches]")?.getBoundingClientRect();
+		return [...document.querySelectorAll("[aria-label=Matches] li")].flatMap((row) => {
+			const at = row.getBoundingClientRect();
+			return at.bottom > view.top && at.top < view.bottom ? row.querySelector("a.head").hash.slice(1) : [];
+		});
+	};
 	const record = () => {
 		const before = seen.size;
 		[...onScreen(), ...inThread()].forEach(({ id }) => seen.add(room() + "/" + id));
+		matchesOnScreen().forEach((key) => seen.add("match " + key));
 		if (seen.size > before) sessionStorage.setItem("probe", JSON.stringify([...seen]));
 	};
 	new MutationObserver(record).observe(document, { subtree: true, childList: true, attributes: true });
@@ -62,7 +70,7 @@ const screenProbe = `{
 
 	const frame = () => new Promise((done) => requestAnimationFrame(done));
 	window.probe = async () => {
-		const state = () => JSON.stringify([requests, open, location.hash, onScreen()]);
+		const state = () => JSON.stringify([requests, open, location.hash, onScreen(), matchesOnScreen()]);
 		const before = state();
 		await frame();
 		await new Promise((done) => setTimeout(done, 150)); // longer than the page waits before it draws
@@ -80,7 +88,7 @@ type screen struct {
 	Room     string
 	Messages []shownMessage
 	AtEnd    bool
-	Seen     []string // all messages that were ever on this screen, as ROOM/ID
+	Seen     []string // all messages that were ever on this screen, as ROOM/ID, and matches, as "match ROOM/ID"
 }
 
 type shownMessage struct {
@@ -190,6 +198,13 @@ func (b *browser) activate(selector string) {
 func (b *browser) scrollScreens(part float64) {
 	b.t.Helper()
 	b.run(nil, `const list = document.querySelector("[role=region][aria-label=Messages]");
+		list.scrollTop += arguments[0] * list.clientHeight`, part)
+}
+
+// scrollMatches scrolls a topic feed by a part of its height.
+func (b *browser) scrollMatches(part float64) {
+	b.t.Helper()
+	b.run(nil, `const list = document.querySelector("[role=region][aria-label=Matches]");
 		list.scrollTop += arguments[0] * list.clientHeight`, part)
 }
 

@@ -13,6 +13,7 @@ import (
 const (
 	matchList        = `//*[@role="region"][@aria-label="Matches"]`
 	topicFeedOptions = `//button[@aria-label="Options of the topic feed"]`
+	newestMatches    = `//main//button[@title="Newest messages"][not(@hidden)]`
 	answerBox        = `//section[@aria-label="Reply"]//textarea`
 )
 
@@ -110,6 +111,11 @@ func (s *topicScene) whileIdle() {
 	s.find(topicFeedLink("Bonds", 30))
 	s.matchInView("coupon 30")
 	s.press(shiftKey)
+	s.click(unreadAboveButton)
+	s.matchInView("coupon 1")
+	s.click(newestMatches)
+	s.matchInView("coupon 30")
+	s.click(`//main//*[@class="above"]/button[.="Mark as read"][not(@hidden)]`)
 	s.find(topicFeedLink("Bonds", 0))
 }
 
@@ -128,7 +134,7 @@ func (s *topicScene) backFromRoom() {
 	s.find(article("coupon 2"))
 	s.call("POST", "/back", nil, nil)
 	s.matchInView("coupon 2")
-	s.click(`//button[@aria-label="Newest messages"]`)
+	s.click(newestMatches)
 	s.matchInView("coupon 30")
 }
 

@@ -1,11 +1,13 @@
-import { Browser, message, seeds } from "./browser.mjs";
+import { alice, Browser, message, seeds } from "./browser.mjs";
 
 import assert from "node:assert/strict";
 import test from "node:test";
 
 import { LinkedMessages } from "../client/messages/linked.js";
-import { keptWhileFollowing, keptWhileReadingBack, MatchList, placeOf } from "../client/topicfeeds/matchlist.js";
+import { keptWhileFollowing, keptWhileReadingBack, MatchList } from "../client/topicfeeds/matchlist.js";
 import { MatchLoader } from "../client/topicfeeds/matchloader.js";
+import { MatchReader } from "../client/topicfeeds/matchreader.js";
+import { NewMatches } from "../client/reading/newmatches.js";
 import { SeenMarker } from "../client/topicfeeds/seenmarker.js";
 
 const hit = (id, version = id) => ({
@@ -23,8 +25,8 @@ function arrival(found, withText = true) {
   return { type: "topic_matches", matches: [{ ...match, hit: withText ? found : undefined }] };
 }
 
-const loaderOf = (isShown = () => true, place) =>
-  new MatchLoader("bonds", { isShown, readingAt: () => place, keepPlace: () => null, changed: () => null });
+const loaderOf = (isShown = () => true) =>
+  new MatchLoader("bonds", { isShown, position: () => 0, keepPlace: () => null, changed: () => null });
 
 test("50,000 arrivals leave a bounded list, which continues where it was cut", () => {
   const list = new MatchList("bonds");
@@ -39,11 +41,20 @@ test("50,000 arrivals leave a bounded list, which continues where it was cut", (
 
 test("arrivals do not take away what the user is reading further back", () => {
   const list = new MatchList("bonds");
-  list.following = false;
+  list.readingAt = 1;
   for (let id = 1; id <= 1000; id++) {
     list.apply(arrival(hit(id)));
   }
-  assert.deepEqual([list.matches[0].offset, list.matches.length, list.lacksNewest], [1, keptWhileReadingBack, true]);
+  assert.deepEqual([list.matches[0].offset, list.matches.length, list.after], [1, keptWhileReadingBack, 400]);
+});
+
+test("reading on through 50,000 matches leaves a bounded list, which continues at both ends", () => {
+  const list = new MatchList("bonds");
+  for (let last = 20; last <= 50_000; last += 20) {
+    list.readingAt = last - 20;
+    list.addLaterPage({ hits: Array.from({ length: 20 }, (_, i) => hit(last - i)), after: last });
+  }
+  assert.deepEqual([list.matches.length, list.before, list.after], [keptWhileReadingBack, 49_601, 50_000]);
 });
 
 test("a burst of matches without texts does not blank the list", () => {
@@ -95,12 +106,13 @@ test("matches of a room that has failed are asked for again", async () => {
   assert.deepEqual(loader.list.matches[0].hit, hit(1));
 });
 
-test("imported matches keep the order of the search, and are read back to the user's place", async () => {
+test("imported matches keep the order of the search, and are read at the user's place", async () => {
   const browser = new Browser();
-  const loader = loaderOf(() => true, placeOf(imported(9001)));
+  const loader = Object.assign(loaderOf(), { goal: 9002 });
   loader.resume();
-  await browser.requests[0].answer({ hits: [hit(200), hit(100)], before: 100 });
-  await browser.requests[0].answer({ hits: [imported(9002), imported(9000)], before: 9000 });
+  await browser.requests[0].answer({ hits: [imported(9000)], before: 9000 });
+  assert.equal(browser.requests[0].url.searchParams.get("after"), "9000");
+  await browser.requests[0].answer({ hits: [hit(200), hit(100), imported(9002)] });
   loader.told(arrival(hit(9500)));
   const offsets = loader.list.matches.map((match) => match.offset);
   assert.deepEqual(offsets, [9000, 9002, 100, 200, 9500]);
@@ -156,6 +168,10 @@ class Server {
     return this.hits.filter((found) => this.order.indexOf(found.offset) > this.order.indexOf(cursor));
   }
 
+  newerThan(cursor) {
+    return this.hits.filter((found) => cursor === 0 || this.order.indexOf(found.offset) < this.order.indexOf(cursor));
+  }
+
   change(draw) {
     const old = draw(3) === 0 ? this.hits[draw(this.hits.length)] : undefined;
     const isErased = old && draw(4) === 0;
@@ -175,6 +191,10 @@ class Server {
   answer({ url, body }) {
     if (body) {
       return { hits: this.hits.filter((found) => body.matches.some((match) => match.message === found.offset)) };
+    }
+    if (url.searchParams.has("after")) {
+      const newer = this.newerThan(Number(url.searchParams.get("after")));
+      return { hits: newer.slice(-5), after: newer.length > 5 ? newer.at(-5).offset : 0, as_of: this.offset };
     }
     const older = this.olderThan(Number(url.searchParams.get("before")));
     return { hits: older.slice(0, 5), before: older.length > 5 ? older[4].offset : 0, as_of: this.offset };
@@ -196,10 +216,11 @@ test("however answers, failures and events cross, the list ends as the search do
       () => server.change(draw),
       () => server.stream.length > 0 && loader.told(server.stream.shift()),
       () => browser.pass(30_000),
-      () => (draw(3) === 0 ? browser.requests[0]?.fail() : loader.loadEarlier()),
+      () => (draw(3) === 0 ? browser.requests[0]?.fail() : loader.loadAt(["top", "bottom"][draw(2)])),
       respond,
     ];
     server.begin(draw);
+    loader.goal = server.order[draw(30)] ?? "end";
     loader.resume();
     for (let i = 0; i < 200; i++) {
       await steps[draw(steps.length)]();
@@ -210,9 +231,51 @@ test("however answers, failures and events cross, the list ends as the search do
       await respond();
     }
     const shown = loader.list.matches.map((match) => match.hit);
-    const unloaded = loader.list.before ? server.olderThan(loader.list.before) : [];
+    const { before, after } = loader.list;
+    const unloaded = [...(before ? server.olderThan(before) : []), ...(after ? server.newerThan(after) : [])];
     assert.deepEqual(shown, server.hits.filter((found) => !unloaded.includes(found)).reverse());
   }));
+
+/** opened returns a reader whose topic feed has the new matches 11 to 60. The stream names those from an offset on. */
+async function opened(browser, toldFrom) {
+  const offsets = Array.from({ length: 50 }, (_, i) => 60 - i);
+  const state = { me: alice, matches: new NewMatches() };
+  const rooms = { lobby: offsets.filter((offset) => offset >= toldFrom).map((offset) => [offset, offset]) };
+  state.matches.take({ bonds: { seen: 10, more: toldFrom > 11, rooms } }, false, () => false);
+  const list = { viewport: { atEnd: false }, watching: true };
+  const reader = new MatchReader(state, "bonds", list, { isShown: () => true, changed: () => null, looked: () => null });
+  const answer = (from, to, fields) => {
+    const hits = offsets.filter((offset) => offset >= from && offset <= to).map((offset) => hit(offset));
+    return browser.requests.find((r) => r.method === "GET").answer({ hits, as_of: 60, new_after: 10, ...fields });
+  };
+  const look = (from, to) => {
+    reader.see({ ended: offsets.filter((offset) => offset >= from && offset <= to) });
+    return state.matches.position("bonds");
+  };
+  reader.loader.resume();
+  await answer(41, 60, { before: 41 });
+  await answer(0, 0);
+  await answer(11, 30, { after: 30 });
+  await answer(31, 50, { after: 50 });
+  return { reader, answer, look };
+}
+
+for (const [what, toldFrom] of [
+  ["all new matches", 11],
+  ["only the newest matches", 55],
+]) {
+  test(`the position passes only what was shown, if the stream names ${what}`, async () => {
+    const browser = new Browser();
+    const { reader, answer, look } = await opened(browser, toldFrom);
+    assert.deepEqual([reader.loader.list.matches[0].offset, reader.contents().firstUnread], [11, 11]);
+    assert.deepEqual([look(11, 17), look(25, 30), look(18, 23), look(24, 24)], [17, 17, 23, 30]);
+    reader.seek("end");
+    await answer(41, 60, { before: 41, new_after: 30 });
+    assert.equal(look(41, 60), 30, "a jump to the end has passed 31 to 40");
+    reader.markAsRead();
+    assert.equal(look(0, 0), 60);
+  });
+}
 
 test("what was seen is reported at once, and then twice a minute", async () => {
   const browser = new Browser();

@@ -10,7 +10,6 @@
  * @property {number} offset of that version
  * @property {import("../search/hits.js").Hit} [hit] without it, the text is still to be read
  * @property {boolean} [leaving] it is older than the run, and stays only until a newer match has its text
- * @typedef {{time: number, offset: number}} Place in the order of the search; it outlasts its match
  */
 
 export const keptWhileFollowing = 100;
@@ -27,12 +26,6 @@ function matchOf(hit) {
 
 /** @param {Match} match */
 export const isImported = ({ hit }) => Boolean(hit?.message.importer);
-
-/** @param {Pick<Hit, "message" | "offset">} hit @returns {Place} */
-export const placeOf = ({ message, offset }) => ({ time: Date.parse(message.edited ?? message.at), offset });
-
-/** @param {Place} a @param {Place} b */
-export const comparePlaces = (a, b) => a.time - b.time || a.offset - b.offset;
 
 /** @param {Match[]} matches */
 const postedOffsets = (matches) => matches.filter((match) => !isImported(match)).map((match) => match.offset);
@@ -51,8 +44,8 @@ export class MatchList {
   /** @type {Match[]} the oldest first */
   matches = [];
   before = 0; // the cursor with which the search continues with older matches; 0: there are none
-  following = true; // the user is at the newest match
-  lacksNewest = false; // newer matches were given up for those that the user is reading
+  after = 0; // and that for newer matches; 0: the run ends with the newest one, and follows the stream
+  readingAt = Infinity; // the offset of the match at which the user reads; Infinity: the end
   #liveFrom = 0; // a match of the stream below this offset is older than the run
 
   /** @param {string} id of the topic feed */
@@ -65,7 +58,22 @@ export class MatchList {
     this.#liveFrom = asOf + 1;
     this.matches = [];
     this.before = 0;
-    this.lacksNewest = false;
+    this.after = 0;
+  }
+
+  /** @param {number} offset @returns whether the run lacks no match between that offset and its end */
+  reachesBackTo(offset) {
+    return this.#liveFrom <= offset + 1;
+  }
+
+  /** @param {{hits: Hit[], after?: number}} page of the search at this.after */
+  addLaterPage(page) {
+    this.after = page.after ?? 0;
+    const newer = page.hits.map(matchOf).reverse();
+    const keys = new Set(newer.map(matchKey));
+    this.#liveFrom = Math.min(this.#liveFrom, ...postedOffsets(newer));
+    this.matches = [...this.matches.filter((match) => !keys.has(matchKey(match))), ...newer];
+    this.#trim();
   }
 
   /** @param {{hits: Hit[], before?: number}} page of the search: the first one, or the one at this.before */
@@ -85,7 +93,7 @@ export class MatchList {
    * @returns {boolean} whether only a new search can tell what matches now
    */
   apply(t) {
-    if (t.type === "topic_matches" && !this.lacksNewest) {
+    if (t.type === "topic_matches" && this.after === 0) {
       t.matches?.filter((match) => match.topic_feeds.includes(this.id)).forEach((match) => this.#addLive(match));
       this.#trim();
     } else if (t.type === "revised") {
@@ -125,18 +133,30 @@ export class MatchList {
     this.matches.splice(next < 0 ? this.matches.length : next, 0, { ...match });
   }
 
+  /** trim gives up the matches that are farthest from the user's place, if there are too many. */
   #trim() {
     const run = this.matches.filter((match) => !match.leaving);
-    if (this.following && run.length > keptWhileFollowing) {
-      const oldest = run.splice(0, run.length - keptWhileFollowing);
+    const following = this.readingAt === Infinity && this.after === 0;
+    const kept = following ? keptWhileFollowing : keptWhileReadingBack;
+    const at = this.readingAt === Infinity ? run.length : this.#indexOfPlace(run);
+    const from = Math.max(Math.min(at - kept / 2, run.length - kept), 0);
+    if (from + kept < run.length) {
+      this.after = run[from + kept - 1].offset;
+      this.matches.length -= run.length - from - kept;
+    }
+    if (from > 0) {
+      const oldest = run.splice(0, from);
       oldest.forEach((match) => (match.leaving = true));
       this.before = run[0].offset;
       this.#liveFrom = postedOffsets(run)[0] ?? Math.max(this.#liveFrom - 1, ...postedOffsets(oldest)) + 1;
-    } else if (this.matches.length > keptWhileReadingBack) {
-      this.matches.length = keptWhileReadingBack;
-      this.lacksNewest = true;
     }
     this.#dropOldest();
+  }
+
+  /** @param {Match[]} run @returns the index of the match at which the user reads, or of the next one */
+  #indexOfPlace(run) {
+    const { readingAt } = this;
+    return run.findIndex((match) => (isImported(match) ? match.offset === readingAt : match.offset >= readingAt));
   }
 
   /** dropOldest keeps old texts until a newer match has one. Otherwise a burst of matches would blank the view. */

@@ -1,25 +1,25 @@
 // Reads what an open topic feed lacks, one request at a time. Each read is recorded, so a hidden tab reads nothing.
 
 import { ask, Refusal } from "../server/api.js";
-import { comparePlaces, keptWhileReadingBack, MatchList, placeOf } from "./matchlist.js";
+import { MatchList } from "./matchlist.js";
 
 /**
  * @typedef {import("../server/api.js").Told} Told
- * @typedef {import("./matchlist.js").Place} Place
- * @typedef {{hits: import("./matchlist.js").Hit[], before?: number, incomplete?: string, seen?: number,
- *   as_of?: number} & Warnings} Page
+ * @typedef {{hits: import("./matchlist.js").Hit[], before?: number, after?: number, incomplete?: string,
+ *   new_after?: number, as_of?: number} & Warnings} Page
  * @typedef {{doubt?: string, hint?: string, lost_rooms?: number}} Warnings
  */
 
 const textsAtOnce = 50; // the server's limit
-const hitsPerPage = 20;
-const maxPages = keptWhileReadingBack / hitsPerPage;
+const pagesAhead = 2; // from the user's place, which fill a window
 const shortestPause = 500; // milliseconds between two requests that the user has not asked for
 const longestPause = 30_000;
 const pausePerText = 40; // at most 1,500 a minute, so that a flood leaves most of limits.reads_per_minute for rooms
 
-/** @param {Page} page @param {Place} place */
-const reaches = (page, place) => page.hits.some((hit) => comparePlaces(placeOf(hit), place) <= 0);
+/** @param {Page} newest page of a topic feed @returns whether its first new match is on an earlier page */
+function lacksFirstNew({ hits, before, new_after = Infinity, as_of = 0 }) {
+  return Boolean(before) && new_after < as_of && hits.every((hit) => hit.message.importer || hit.offset > new_after + 1);
+}
 
 export class MatchLoader {
   loaded = false;
@@ -28,10 +28,14 @@ export class MatchLoader {
   error = null;
   /** @type {Warnings} */
   warnings = {};
-  seen = 0; // the offset up to which the user had seen the topic feed, at the last search
+  /** @type {"unread" | "end" | number | undefined} the place to load, such as an offset; undefined: it is loaded */
+  goal = "unread";
+  newAfter = 0; // up to this offset, no match was new at the last search
   asOf = 0; // the offset up to which that search has looked
   #stale = true;
-  #wantsEarlier = false;
+  #reloading = false;
+  /** @type {"top" | "bottom" | null} where the user wants more matches */
+  #edge = null;
   /** @type {Told[] | null} the events since the current request began; null: there is no request */
   #crossed = null;
   #pause = shortestPause;
@@ -41,7 +45,7 @@ export class MatchLoader {
    * @param {string} id of the topic feed
    * @param {object} view
    * @param {() => boolean} view.isShown
-   * @param {() => Place | undefined} view.readingAt the first match on the screen, unless the newest suffice
+   * @param {() => number} view.position the offset up to which the user has seen the topic feed
    * @param {() => void} view.keepPlace the list is about to be empty until the next search
    * @param {() => void} view.changed
    */
@@ -50,9 +54,9 @@ export class MatchLoader {
     this.view = view;
   }
 
-  /** isCurrent reports whether the list ends with the newest match. */
-  get isCurrent() {
-    return this.loaded && !this.#stale && !this.#crossed && !this.list.lacksNewest;
+  /** @param {number} offset @returns whether the list lacks no match between that offset and its end */
+  hasAllAfter(offset) {
+    return this.loaded && !this.#stale && !this.#reloading && this.list.reachesBackTo(offset);
   }
 
   /** @param {Told} t is any event of the stream */
@@ -80,9 +84,17 @@ export class MatchLoader {
     this.#endPause();
   }
 
-  loadEarlier() {
-    this.#wantsEarlier = true;
-    this.#endPause();
+  /** @param {"top" | "bottom"} edge of the list, where the next page is wanted */
+  loadAt(edge) {
+    if (this.#cursorAt(edge) > 0) {
+      this.#edge = edge;
+      this.#endPause();
+    }
+  }
+
+  /** @param {"top" | "bottom"} edge */
+  #cursorAt(edge) {
+    return edge === "top" ? this.list.before : this.list.after;
   }
 
   #endPause() {
@@ -94,7 +106,6 @@ export class MatchLoader {
   /** resume makes the next request, if one is due. */
   async resume() {
     if (this.#stale && this.loaded && !this.view.isShown()) {
-      this.view.keepPlace();
       this.#forget();
     }
     if (this.#crossed || this.#timer || !this.view.isShown()) {
@@ -121,71 +132,92 @@ export class MatchLoader {
 
   /** forget drops matches that may have been erased, or to which the user may have lost the right. */
   #forget() {
+    this.view.keepPlace();
     this.loaded = false;
     this.list.clear();
   }
 
   #nextRequest() {
     if (this.#stale) {
-      return () => this.#readNewest();
+      return () => this.#readAnew();
     }
-    if (this.#wantsEarlier) {
-      return () => this.#readEarlier();
+    const edge = this.#edge;
+    if (edge) {
+      return () => this.#readMore(edge).finally(() => (this.#edge = null));
     }
     return this.list.withoutText.length > 0 ? () => this.#readTexts() : null;
   }
 
-  /** @param {number} before @returns {Promise<Page>} */
-  #search(before) {
-    return ask("GET", "/messages?" + new URLSearchParams({ topic_feed: this.list.id, before: String(before) }));
+  /** @param {{before?: number, after?: number, seen?: number}} query @returns {Promise<Page>} */
+  #search(query) {
+    const values = Object.entries({ topic_feed: this.list.id, ...query }).map(([name, value]) => [name, String(value)]);
+    return ask("GET", "/messages?" + new URLSearchParams(values));
   }
 
-  /** readNewest replaces the list. It reads as far back as the user is reading. */
-  async #readNewest() {
-    const { list } = this;
-    const reach = this.view.readingAt();
-    /** @type {Page[]} */
-    const pages = [];
-    let before = 0;
+  /** readAnew replaces the list by the matches at the goal, or else at the user's place. */
+  async #readAnew() {
+    const { list, goal } = this;
+    const place = goal ?? (list.readingAt === Infinity ? "end" : list.readingAt);
+    let first;
+    let page;
     this.#stale = false;
+    this.#reloading = true;
     try {
-      do {
-        const page = await this.#search(before);
-        pages.push(page);
-        before = page.before ?? 0;
-      } while (before > 0 && reach && !pages.some((page) => reaches(page, reach)) && pages.length < maxPages);
+      first = await this.#search({ before: typeof place === "number" ? place : 0, seen: this.view.position() });
+      page = typeof place === "number" ? await this.#readOn(first) : first;
+      if (place === "unread" && lacksFirstNew(first)) {
+        page = await this.#readOn(await this.#search({ before: (first.new_after ?? 0) + 1 }));
+      }
     } catch (e) {
       this.#stale ||= e instanceof Refusal && e.again;
       this.#forget();
       throw e;
+    } finally {
+      this.#reloading = false;
     }
-    list.clear(pages[0].as_of);
-    list.following &&= !reach; // so that it keeps all pages
-    this.#addPage({ hits: pages.flatMap((page) => page.hits), before });
+    list.clear(page.as_of);
+    list.after = page.after ?? 0;
+    list.addPage(page);
+    this.#applyCrossed();
     this.loaded = true;
-    const [{ doubt, hint, lost_rooms }] = pages;
+    this.goal = this.goal === goal ? undefined : this.goal;
+    const { doubt, hint, lost_rooms } = first;
     this.warnings = { doubt, hint, lost_rooms };
-    this.seen = pages[0].seen ?? 0;
-    this.asOf = pages[0].as_of ?? 0;
-    this.incomplete = pages[0].incomplete ?? "";
+    this.newAfter = first.new_after ?? 0;
+    this.asOf = page.as_of ?? 0;
+    this.incomplete = page.incomplete ?? "";
     this.#stale ||= this.incomplete === "index_behind";
   }
 
-  async #readEarlier() {
-    const { before } = this.list;
-    const page = await (before > 0 ? this.#search(before) : Promise.resolve()).finally(() => {
-      this.#wantsEarlier = false;
-    });
-    // If the list has dropped its oldest matches meanwhile, the page would leave a gap.
-    if (page && before === this.list.before) {
-      this.incomplete = page.incomplete === "time_over" ? page.incomplete : "";
-      this.#addPage(page);
+  /** @param {Page} page @returns {Promise<Page>} that page together with the next newer ones */
+  async #readOn({ hits, before }) {
+    /** @type {Page} */
+    let all = { hits, after: hits[0]?.offset ?? before ?? 0 };
+    for (let pages = 0; pages === 0 || (pages < pagesAhead && all.after); pages++) {
+      const later = await this.#search({ after: all.after });
+      all = { ...later, hits: [...later.hits, ...all.hits], before };
     }
+    return all;
   }
 
-  /** @param {Page} page */
-  #addPage(page) {
-    this.list.addPage(page);
+  /** @param {"top" | "bottom"} edge */
+  async #readMore(edge) {
+    const cursor = this.#cursorAt(edge);
+    const page = cursor > 0 && (await this.#search(edge === "top" ? { before: cursor } : { after: cursor }));
+    if (!page || cursor !== this.#cursorAt(edge)) {
+      return; // if the list has dropped matches at that edge meanwhile, the page would leave a gap
+    }
+    this.incomplete = page.incomplete === "time_over" ? page.incomplete : "";
+    if (edge === "top") {
+      this.list.addPage(page);
+    } else {
+      this.list.addLaterPage(page);
+      this.#stale ||= page.incomplete === "index_behind";
+    }
+    this.#applyCrossed();
+  }
+
+  #applyCrossed() {
     this.#crossed?.forEach((t) => this.#apply(t));
   }
 

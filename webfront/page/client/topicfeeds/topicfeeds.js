@@ -18,7 +18,7 @@ export class TopicFeeds {
   /** @type {Record<string, number>} new matches, by the id of a topic feed */
   counts = {};
   watched = ""; // the topic feed whose newest match the user is looking at
-  /** @type {{entry: string, readingAt?: import("./matchlist.js").Place, seen: number} | undefined} for Back */
+  /** @type {import("./topicfeedview.js").Visit | undefined} for Back */
   lastVisit;
   /** @type {Set<string>} the messages that the user has answered in this tab, as matchKey names them */
   replied = new Set();

@@ -1,42 +1,46 @@
 // An open topic feed: its matches with their rooms, the newest last, and the box for an answer.
-// Looking at it marks its matches as seen, but no message of a room as read.
 
 import { button, el, fill, renew, setText } from "../base/dom.js";
-import { icon } from "../base/icons.js";
 import { empty, iconButton, menuButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
 import { excerpt } from "../markup/spans.js";
-import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
+import { ReadingList } from "../reading/readinglist.js";
 import { shownQuery } from "../search/filters.js";
 import { hitView } from "../search/hits.js";
 import { queryWarning, refused } from "../search/search.js";
 import { AnswerBox } from "./answerbox.js";
-import { isImported, matchKey, placeOf } from "./matchlist.js";
-import { MatchLoader } from "./matchloader.js";
-import { MatchScroller } from "./matchscroller.js";
-import { SeenMarker } from "./seenmarker.js";
+import { matchKey } from "./matchlist.js";
+import { MatchReader } from "./matchreader.js";
+import { PointerHold } from "./pointerhold.js";
 import { editMyWords, topicFeedItems } from "./topicfeedforms.js";
 import { topicFeedAddress } from "./naming.js";
 
-/** @typedef {import("./matchlist.js").Match} Match @typedef {import("../search/hits.js").Hit} Hit */
+/**
+ * @typedef {import("./matchlist.js").Match} Match
+ * @typedef {import("../search/hits.js").Hit} Hit
+ * @typedef {{entry: string, place?: import("../reading/readinglist.js").Place, marked: Set<number>}} Visit entry: of
+ *   the browser's history; marked: the offsets of the matches with the sign "New"
+ */
 
 const mainWindow = "parley-rooms"; // the name of the window in which a topic feed's own window opens rooms
 const inOwnWindow = () => new URLSearchParams(location.search).has("window");
 
 export class TopicFeedView {
-  /** @type {Map<string, {shows: string, row: HTMLElement}>} by matchKey */
+  /** @type {Map<string, {shows: string, match: Match, row: HTMLElement}>} by matchKey */
   #rows = new Map();
+  /** @type {HTMLElement[]} those that do not wait for the mouse */
+  #admitted = [];
+  #hits = el("ul", { class: "hits" });
+  #hold = new PointerHold(this.#hits, () => this.draw());
   #query = el("bdi");
   #status = el("p", { role: "status", class: "dim" });
   #warning = el("p", { role: "status", class: "said" });
   #retry = button(say("Try again"), () => this.loader.reload(), { hidden: true });
   #earlier = button(say("Show earlier messages"), () => this.#showEarlier());
   #none = el("div");
-  #newest = button(icon("down"), () => this.#showNewest(), { class: "newest", "aria-label": say("Newest messages") });
   #newestDrawn = 0; // an offset
-  /** @type {import("./topicfeeds.js").TopicFeeds["lastVisit"]} where to go on once the matches are drawn */
-  #resumed;
-  #newAfter = Infinity; // the offset up to which the user had seen the matches before this visit
+  /** @type {Set<number>} the matches that were new during this visit */
+  #marked;
 
   /**
    * @param {import("../shell/chat.js").Chat} chat @param {string} id
@@ -49,22 +53,26 @@ export class TopicFeedView {
     this.tools = tools;
     this.closed = closed;
     this.entry = chat.navigation.key;
-    this.#resumed = chat.topicFeeds.lastVisit?.entry === this.entry ? chat.topicFeeds.lastVisit : undefined;
-    this.marker = new SeenMarker(id);
-    /** @type {MatchLoader} */
-    this.loader = new MatchLoader(id, {
-      isShown: () => !closed.aborted && !document.hidden && Boolean(this.#feed),
-      readingAt: () => this.#resumed?.readingAt ?? this.scroller.readingAt,
-      keepPlace: () => (this.#resumed ??= this.#visit),
-      changed: () => this.draw(),
-    });
     const above = el("div", { class: "start" }, this.#none, this.#earlier);
-    /** @type {MatchScroller} */
-    this.scroller = new MatchScroller(this.loader.list, above, () => this.draw(), closed);
+    const region = { class: "messages", role: "region", "aria-label": say("Matches"), tabindex: "0" };
+    this.list = new ReadingList(el("div", region, above, this.#hits), closed, "f", ".hits > li");
+    /** @type {MatchReader} */
+    this.reader = new MatchReader(chat.state, id, this.list, {
+      isShown: () => !closed.aborted && !document.hidden && Boolean(this.#feed),
+      changed: () => this.draw(),
+      drawRows: () => this.#drawRows(),
+      looked: (watched, advanced) => this.#looked(watched, advanced),
+    });
+    this.loader = this.reader.loader;
+    const { lastVisit } = chat.topicFeeds;
+    const resumed = lastVisit?.entry === this.entry ? lastVisit : undefined;
+    this.#marked = resumed?.marked ?? new Set();
+    this.reader.open(resumed?.place);
     this.answer = new AnswerBox(chat, id, (key) => this.#answerEnded(key), closed);
     const about = el("div", { class: "about" }, el("p", { class: "dim cut" }, this.#query), this.#status, this.#retry);
     view.classList.toggle("own-window", inOwnWindow());
-    fill(view, about, this.#warning, this.scroller.view, this.#newest, this.answer.view);
+    const { signposts } = this.list;
+    fill(view, about, this.#warning, signposts.above, this.list.view, signposts.newest, this.answer.view);
     const openWindow = () => {
       window.name = mainWindow;
       open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
@@ -80,24 +88,22 @@ export class TopicFeedView {
 
   #listen() {
     const signal = this.closed;
-    const draw = () => this.draw();
-    onUserReturn(draw, signal);
-    document.addEventListener("visibilitychange", draw, { signal });
-    addEventListener("blur", draw, { signal });
-    addEventListener("close", draw, { signal, capture: true }); // of a dialog
-    addEventListener("pagehide", () => this.marker.flush(), { signal });
+    const { marker } = this.reader;
+    document.addEventListener("visibilitychange", () => this.draw(), { signal });
+    addEventListener("blur", () => this.draw(), { signal });
+    addEventListener("pagehide", () => marker.flush(), { signal });
+    this.list.view.addEventListener("keydown", (e) => this.#step(e));
+    const size = new ResizeObserver(() => this.list.draw()); // pictures and questions come late
+    size.observe(this.#hits);
     signal.addEventListener("abort", () => {
+      size.disconnect();
       this.chat.topicFeeds.watched = "";
-      this.chat.topicFeeds.lastVisit = this.#visit;
+      this.chat.topicFeeds.lastVisit = { entry: this.entry, place: this.reader.place, marked: this.#marked };
       if (!this.chat.listeners.signal.aborted) {
-        this.marker.flush();
+        marker.flush();
       }
-      this.marker.close();
+      marker.close();
     });
-  }
-
-  get #visit() {
-    return { entry: this.entry, readingAt: this.scroller.readingAt, seen: this.#newAfter };
   }
 
   get #feed() {
@@ -119,23 +125,29 @@ export class TopicFeedView {
   }
 
   #showEarlier() {
-    this.scroller.view.focus({ preventScroll: true }); // the button may go
-    this.loader.loadEarlier();
+    this.list.view.focus({ preventScroll: true }); // the button may go
+    this.loader.loadAt("top");
   }
 
-  #showNewest() {
-    const { list } = this.loader;
-    list.following = true;
-    if (list.lacksNewest) {
-      this.loader.reload();
+  /** @param {KeyboardEvent} e the arrows lead from match to match, beginning with the newest */
+  #step(e) {
+    const direction = { ArrowUp: -1, ArrowDown: 1 }[e.key];
+    if (direction && !e.altKey && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
+      const { viewport } = this.list;
+      const rows = [...this.#hits.children];
+      const at = rows.findIndex((row) => row.contains(document.activeElement));
+      const first = viewport.atEnd ? rows.at(-1) : viewport.find(viewport.anchor?.id);
+      const link = (at < 0 ? first : rows[at + direction])?.querySelector("a");
+      if (link) {
+        e.preventDefault();
+        link.focus();
+      }
     }
-    this.scroller.view.focus({ preventScroll: true });
-    this.draw();
   }
 
   /** @param {string} key of the match that the user was answering */
   #answerEnded(key) {
-    (this.#rows.get(key)?.row.querySelector("a") ?? this.scroller.view).focus({ preventScroll: true });
+    (this.#rows.get(key)?.row.querySelector("a") ?? this.list.view).focus({ preventScroll: true });
     this.draw();
   }
 
@@ -146,21 +158,43 @@ export class TopicFeedView {
     this.loader.resume();
     const { list, loaded } = this.loader;
     const matches = this.#feed && loaded ? list.matches : [];
-    if (loaded) {
-      this.#newAfter = Math.min(this.#newAfter, this.loader.seen, this.#resumed?.seen ?? Infinity);
-    }
+    this.#markNew(matches);
     this.answer.draw();
     this.#rows = new Map(matches.flatMap((m) => (m.hit ? [[matchKey(m), this.#row(m, m.hit)]] : [])));
     this.#rows.forEach(({ row }, key) => row.classList.toggle("answered", key === this.answer.matchKey));
     this.#drawNotes(matches.length);
-    this.scroller.show([...this.#rows.values()].map(({ row }) => row));
-    if (loaded && this.#resumed) {
-      this.scroller.returnTo(this.#resumed.readingAt);
-      this.#resumed = undefined;
-    }
-    this.#newest.hidden = list.following;
+    const admitted = this.#hold.admit([...this.#rows.values()], this.list.placed && this.list.viewport.atEnd);
+    this.#admitted = admitted.map(({ row }) => row);
+    this.reader.drawn = admitted.map(({ match }) => match);
+    this.list.draw();
     this.#announce(matches.filter((match) => match.hit).at(-1));
-    this.#noteSeen();
+  }
+
+  /** @param {Match[]} matches keep the sign "New" during this visit, unless the user has seen them arrive */
+  #markNew(matches) {
+    const isNew = new Set(this.reader.newOffsets);
+    const watched = this.list.watching && this.list.viewport.atEnd;
+    const getsSign = (/** @type {number} */ offset) => isNew.has(offset) && !(watched && offset > this.loader.asOf);
+    if (this.loader.loaded) {
+      this.#marked = new Set(matches.map((m) => m.offset).filter((at) => this.#marked.has(at) || getsSign(at)));
+    }
+  }
+
+  #drawRows() {
+    const { view } = this.list;
+    const hadFocus = view.contains(document.activeElement);
+    renew(this.#hits, ...this.#admitted);
+    if (hadFocus && !view.contains(document.activeElement)) {
+      view.focus({ preventScroll: true });
+    }
+  }
+
+  /** @param {boolean} watched the user is looking at the newest match @param {boolean} advanced fewer are new */
+  #looked(watched, advanced) {
+    this.chat.topicFeeds.watched = watched ? this.id : "";
+    if (advanced) {
+      setTimeout(() => this.chat.listeners.signal.aborted || this.chat.draw());
+    }
   }
 
   /** @param {Match} match @param {Hit} hit */
@@ -169,6 +203,7 @@ export class TopicFeedView {
     const room = state.rooms.get(match.room);
     const name = room?.name ?? hit.name;
     const replied = topicFeeds.replied.has(matchKey(match));
+    const marked = this.#marked.has(match.offset);
     const { by, files } = hit.message;
     const shows = JSON.stringify([
       match.offset,
@@ -179,6 +214,7 @@ export class TopicFeedView {
       by.name,
       files,
       replied,
+      marked,
     ]);
     const known = this.#rows.get(matchKey(match));
     if (known?.shows === shows) {
@@ -186,8 +222,7 @@ export class TopicFeedView {
     }
     const row = hitView({ ...hit, name }, { words: this.#words, room, me: state.me.address });
     const head = /** @type {HTMLAnchorElement} */ (row.querySelector("a.head"));
-    const arrivesInView = match.offset > this.loader.asOf && topicFeeds.watched === this.id && userIsWatching();
-    if (this.#isNew(match, this.#newAfter) && !arrivesInView) {
+    if (marked) {
       head.append(el("span", { class: "badge fresh" }, say("New")));
     }
     if (replied) {
@@ -202,14 +237,9 @@ export class TopicFeedView {
       this.draw();
     };
     row.append(iconButton("reply", say("Reply"), reply, { "aria-description": `${hit.message.by.name}, ${name}` }));
-    Object.assign(row.dataset, placeOf({ ...hit, offset: match.offset }));
+    row.id = "f" + match.offset;
     // An equal row stays in the page, and must remain the one that is known here.
-    return { shows, row: known?.row.isEqualNode(row) ? known.row : row };
-  }
-
-  /** @param {Match} match @param {number} [seen] an offset */
-  #isNew(match, seen = this.loader.seen) {
-    return match.offset > seen && !isImported(match) && match.hit?.message.by.address !== this.chat.state.me.address;
+    return { shows, match, row: known?.row.isEqualNode(row) ? known.row : row };
   }
 
   /** @param {number} count of the matches */
@@ -266,27 +296,10 @@ export class TopicFeedView {
       return;
     }
     this.#newestDrawn = newest.offset;
-    if (newest.offset > this.loader.asOf && this.#isNew(newest)) {
+    if (newest.offset > this.loader.asOf && this.reader.isIncoming(newest)) {
       const { name, message } = newest.hit;
       fill(this.chat.spoken, `${name}, ${message.by.name}: ${message.title || excerpt(message)}`);
     }
     queueMicrotask(() => this.chat.state.linked.limitMemory()); // it has the first messages of the replies' threads
-  }
-
-  #noteSeen() {
-    const { topicFeeds } = this.chat;
-    const { list, loaded, error, isCurrent, asOf } = this.loader;
-    const inView = this.#feed && loaded && !error && list.following && !dialogCoversMessages();
-    const watched = inView && userIsWatching() ? this.id : "";
-    if (watched && isCurrent && !this.scroller.holdsBack) {
-      const newest = list.matches.filter((match) => match.hit && this.#isNew(match)).at(-1)?.offset ?? 0;
-      this.marker.advance(Math.max(newest, topicFeeds.counts[this.id] > 0 ? asOf : 0));
-    } else if (!watched && this.#feed) {
-      this.marker.flush();
-    }
-    if (watched !== topicFeeds.watched) {
-      topicFeeds.watched = watched;
-      topicFeeds.show();
-    }
   }
 }

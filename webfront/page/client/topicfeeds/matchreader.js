@@ -1,0 +1,199 @@
+// A topic feed in the reading list. The id of a match is its offset. The topic feed's position moves like a room's
+// read marker: never past a new match that was not shown. No message of a room becomes read.
+
+import { isImported } from "./matchlist.js";
+import { MatchLoader } from "./matchloader.js";
+import { SeenMarker } from "./seenmarker.js";
+
+/**
+ * @typedef {import("./matchlist.js").Match} Match
+ * @typedef {import("../reading/readinglist.js").Goal} Goal
+ * @typedef {import("../reading/readinglist.js").Place} Place
+ */
+
+/** MatchReader lasts as long as one topic feed is shown. It is a Reader of readinglist.js. */
+export class MatchReader {
+  loaded = true;
+  covered = false;
+  /** @type {Match[]} those that the view has rows for */
+  drawn = [];
+  /** @type {Set<number>} new matches that were in view, and that the position has not passed yet */
+  #shown = new Set();
+  /** @type {Place | "end" | undefined} where the user was before */
+  #resumed;
+  #position = 0; // when it was last looked at
+
+  /**
+   * @param {import("../shell/state.js").State} state @param {string} id of the topic feed
+   * @param {import("../reading/readinglist.js").ReadingList} list
+   * @param {object} view
+   * @param {() => boolean} view.isShown
+   * @param {() => void} view.changed the matches have
+   * @param {() => void} view.drawRows
+   * @param {(watched: boolean, advanced: boolean) => void} view.looked watched: at the newest match; advanced: fewer
+   *   matches are new
+   */
+  constructor(state, id, list, view) {
+    this.state = state;
+    this.id = id;
+    this.list = list;
+    this.view = view;
+    this.marker = new SeenMarker(id);
+    /** @type {MatchLoader} */
+    this.loader = new MatchLoader(id, {
+      isShown: view.isShown,
+      changed: view.changed,
+      position: () => state.matches.position(id),
+      keepPlace: () => list.placed && this.open(list.viewport.atEnd && view.isShown() ? "end" : this.place),
+    });
+  }
+
+  /** @param {Place | "end"} [resumed] by default, the list begins at the first new match */
+  open(resumed) {
+    this.#resumed = resumed;
+    this.loader.goal = typeof resumed === "object" ? resumed.id : (resumed ?? "unread");
+    this.list.open(this);
+  }
+
+  /** @returns {Place | undefined} where the user is; undefined: at the end, and nothing is new */
+  get place() {
+    const { anchor, atEnd } = this.list.viewport;
+    if (!this.list.placed) {
+      return this.#resumed === "end" ? undefined : this.#resumed;
+    }
+    return !anchor || (atEnd && this.newOffsets.length === 0) ? undefined : { ...anchor, wasAtEnd: atEnd };
+  }
+
+  get partial() {
+    return this.loader.list.after > 0;
+  }
+
+  /** newAfter is an offset up to which no match is new. */
+  get #newAfter() {
+    return Math.max(this.state.matches.position(this.id), this.loader.newAfter);
+  }
+
+  /** streamKnowsAll reports whether the stream has named all new matches. */
+  get #streamKnowsAll() {
+    return !this.state.matches.counting && !this.state.matches.of(this.id).more;
+  }
+
+  /** @param {Match} match */
+  isIncoming(match) {
+    return !isImported(match) && match.hit?.message.by.address !== this.state.me.address;
+  }
+
+  /** newOffsets has the new matches, ascending. Unless the stream knows all, it has the loaded ones that may be new. */
+  get newOffsets() {
+    const after = this.#newAfter;
+    const matches = this.#streamKnowsAll
+      ? this.state.matches.of(this.id).matches
+      : this.loader.list.matches.filter((match) => match.offset > after && this.isIncoming(match));
+    return matches.map((match) => match.offset);
+  }
+
+  /** lacksFirstNew reports whether a new match can be older than those of newOffsets. */
+  get #lacksFirstNew() {
+    return !this.#streamKnowsAll && !this.loader.hasAllAfter(this.#newAfter);
+  }
+
+  contents() {
+    const incoming = this.drawn.filter((match) => this.isIncoming(match)).map((match) => match.offset);
+    return { incoming, firstUnread: Math.max(this.#newAfter + 1, this.newOffsets[0] ?? 0) };
+  }
+
+  draw() {
+    this.view.drawRows();
+  }
+
+  /** @param {Goal} goal */
+  begin(goal) {
+    const resumed = this.#resumed;
+    if (this.loader.goal !== undefined) {
+      return undefined;
+    }
+    if (typeof resumed !== "object") {
+      return resumed ?? goal;
+    }
+    const next = this.drawn.find((match) => match.offset > resumed.id && !isImported(match)); // if that one is gone
+    const id = this.list.viewport.find(resumed.id) ? resumed.id : next?.offset;
+    return id ? { ...resumed, id } : "end";
+  }
+
+  /** @param {Goal} goal */
+  seek(goal) {
+    this.#resumed = undefined;
+    this.loader.goal = goal;
+    this.loader.reload();
+  }
+
+  /** @param {"top" | "bottom"} edge */
+  loadAt(edge) {
+    if (!this.loader.error) {
+      this.loader.loadAt(edge);
+    }
+  }
+
+  /** @param {number} offset */
+  narrow(offset) {
+    this.loader.list.readingAt = offset;
+  }
+
+  /** @param {import("../reading/readinglist.js").Screen | null} screen */
+  see(screen) {
+    const { viewport, watching } = this.list;
+    const position = this.state.matches.position(this.id);
+    if (position < this.#position) {
+      this.loader.newAfter = position; // Undo has moved it back
+    }
+    this.#position = position;
+    this.narrow(viewport.atEnd ? Infinity : (viewport.anchor?.id ?? Infinity));
+    const due = this.newOffsets;
+    this.#shown = new Set(due.filter((offset) => this.#shown.has(offset) || screen?.ended.includes(offset)));
+    const firstUnseen = due.find((offset) => !this.#shown.has(offset)) ?? Infinity;
+    const upTo = this.#lacksFirstNew ? undefined : due.filter((offset) => offset < firstUnseen).at(-1);
+    if (upTo) {
+      this.#advance(upTo);
+    }
+    const watched = watching && viewport.atEnd;
+    if (!watching) {
+      this.marker.flush();
+    }
+    this.view.looked(watched, Boolean(upTo));
+  }
+
+  /** @param {number} offset */
+  #advance(offset) {
+    this.state.matches.advance(this.id, offset);
+    this.marker.advance(offset);
+    if (this.state.matches.of(this.id).more && this.newOffsets.length === 0 && !this.partial) {
+      this.marker.flush(); // only the server can tell that no more are left
+    }
+  }
+
+  countUnread() {
+    const { more } = this.state.matches.of(this.id);
+    const { above, below } = this.list.countOutOfView(this.newOffsets.filter((offset) => !this.#shown.has(offset)));
+    return {
+      above: more && this.#lacksFirstNew && this.#firstDrawn > this.#newAfter ? Infinity : above,
+      below: more && this.partial ? Infinity : below,
+      any: above + below > 0,
+    };
+  }
+
+  get #firstDrawn() {
+    return this.drawn.find((match) => !isImported(match))?.offset ?? 0;
+  }
+
+  /** skip leaves the matches new: unlike the messages of a room, they are what the user has asked for. */
+  skip() {
+    this.list.view.focus({ preventScroll: true }); // the button goes
+  }
+
+  markAsRead() {
+    const told = this.state.matches.of(this.id).matches.at(-1)?.offset ?? 0;
+    this.#advance(Math.max(told, this.loader.asOf, ...this.newOffsets));
+    this.marker.flush();
+    this.view.looked(false, true);
+  }
+}
