@@ -11,9 +11,13 @@ import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "
 
 /**
  * @typedef {import("./position.js").Contents} Contents
- * @typedef {"unread" | "end"} Goal the first unread entry, or the newest one
- * @typedef {{id: number, offset?: number, wasAtEnd?: boolean}} Place offset: of that entry from the top of the view, in
- *   pixels; by default, it is in the middle. wasAtEnd: the list was following its end there
+ * @typedef {object} Place
+ * @property {number} id of an entry
+ * @property {number} [offset] of that entry from the top of the view, in pixels; by default, it is in the middle
+ * @property {number} [lineAt] the first entry below the line "New"
+ * @property {boolean} [wasAtEnd] the list was following its end there
+ *
+ * @typedef {"unread" | "end" | Place} Goal of the view: the first unread entry, the newest one, or a place
  * @typedef {{begun: number[], ended: number[]}} Screen the entries of which a part, and the end, is in view
  * @typedef {{above: number, below: number, any: boolean, beforeUnread?: boolean}} UnreadCounts above and below the
  *   view. any: also in it; beforeUnread: the view has not got to the first unread entry
@@ -24,9 +28,9 @@ import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "
  * @property {boolean} covered another part of the page hides the list
  * @property {() => Contents} contents
  * @property {(newFrom: number) => void} draw
- * @property {(goal: Goal) => Goal | Place | undefined} begin returns where the view begins, once that is loaded
+ * @property {(goal: Goal) => Goal | undefined} begin returns where the view begins, once that is loaded
  * @property {() => void} [begun] the view is there
- * @property {(goal: Goal) => void} seek loads the entries there, and then draws the list
+ * @property {(goal: "unread" | "end") => void} seek loads the entries there, and then draws the list
  * @property {(edge: "top" | "bottom") => void} [loadAt] the user has scrolled near it
  * @property {(id: number) => void} narrow gives up entries that are far from one; Infinity: from the end
  * @property {(screen: Screen | null) => void} see null: the user is not looking
@@ -41,9 +45,9 @@ export class ReadingList {
   /** @type {Reader | null} */
   #reader = null;
   /** @type {Goal | null} where the view goes as soon as it can; null: it is placed */
-  #goal = "unread";
+  goal = "unread";
   #askedForUnread = false; // the user has gone to the first unread entry, which is like scrolling there
-  #resumedLine = 0; // where the line "New" was when the user left
+  #hasUnread = false;
   #begunAt = 0; // the unread entry at which the view began: what is drawn late, such as a preview, must not push it out
   position = new ListPosition();
 
@@ -73,20 +77,18 @@ export class ReadingList {
     });
   }
 
-  /** @param {Reader | null} reader @param {number} [resumedLine] position.lineAt of the visit that goes on */
-  open(reader, resumedLine = 0) {
+  /** @param {Reader | null} reader @param {Goal} [goal] */
+  open(reader, goal = "unread") {
     this.#reader = reader;
-    this.#aim("unread");
-    this.#resumedLine = resumedLine;
+    this.#aim(goal);
     this.viewport.reset();
     this.signposts.clear();
   }
 
   /** @param {Goal} goal */
   #aim(goal) {
-    this.#goal = goal;
+    this.goal = goal;
     this.#askedForUnread = false;
-    this.#resumedLine = 0;
     this.#begunAt = 0;
     this.position = new ListPosition();
     this.autoScroll.reset();
@@ -94,7 +96,16 @@ export class ReadingList {
 
   /** placed reports whether the view has gone to where the user should begin to read. */
   get placed() {
-    return this.#goal === null;
+    return this.goal === null;
+  }
+
+  /** @returns {Place | undefined} where the user is, for a later visit; undefined: at the end, with all entries read */
+  get place() {
+    const { anchor, atEnd } = this.viewport;
+    if (this.goal) {
+      return typeof this.goal === "object" ? this.goal : undefined;
+    }
+    return anchor && (this.#hasUnread || !atEnd) ? { ...anchor, lineAt: this.position.lineAt, wasAtEnd: atEnd } : undefined;
   }
 
   /** line is the line "New", if it is drawn. */
@@ -117,8 +128,8 @@ export class ReadingList {
     if (!reader?.loaded) {
       return;
     }
-    if (this.#goal) {
-      this.#place(reader, this.#goal);
+    if (this.goal) {
+      this.#place(reader, this.goal);
     } else {
       this.#read(); // what was in view before the news
       this.#update(reader);
@@ -140,16 +151,17 @@ export class ReadingList {
   #place(reader, goal) {
     const { viewport, position } = this;
     const contents = reader.contents();
-    this.#drawEntries(reader, this.#resumedLine || (contents.firstUnread ?? Infinity));
+    this.#drawEntries(reader, (typeof goal === "object" && goal.lineAt) || (contents.firstUnread ?? Infinity));
     const start = reader.begin(goal);
     if (!start) {
       return;
     }
-    this.#goal = null;
+    this.goal = null;
     position.load(contents);
     const firstNew = start === "unread" && position.firstUnseen(contents, true);
     if (typeof start === "object") {
-      viewport.put(start.id, start.offset);
+      const next = () => contents.incoming.find((id) => id > start.id) ?? contents.incoming.at(-1);
+      viewport.put(viewport.find(start.id) ? start.id : next(), start.offset); // that entry may be gone
     } else if (firstNew) {
       this.#begunAt = firstNew;
       this.#stopAt(reader, firstNew);
@@ -233,6 +245,7 @@ export class ReadingList {
     const { above, below, any, beforeUnread } = reader.countUnread(looking);
     signposts.showAbove(above);
     signposts.showBelow(viewport.atEnd && !reader.partial, below, beforeUnread);
+    this.#hasUnread = any;
     this.newLine.button.hidden = !any;
   }
 
@@ -271,7 +284,7 @@ export class ReadingList {
     }
   }
 
-  /** @param {Goal} goal */
+  /** @param {"unread" | "end"} goal */
   #seek(goal) {
     this.#aim(goal);
     this.#askedForUnread = goal === "unread";

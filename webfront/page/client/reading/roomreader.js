@@ -177,7 +177,7 @@ export class RoomReader {
     return Boolean(root);
   }
 
-  /** @param {Goal} goal */
+  /** @param {"unread" | "end"} goal */
   seek(goal) {
     this.position = new RoomPosition(this.state.me.address, null);
     this.position.forgetTarget();

@@ -92,7 +92,10 @@ export class Viewport {
     }
   }
 
-  /** @param {number} id of a message @param {number} [offset] in pixels from the top of the view; default: centred */
+  /**
+   * @param {number | undefined} id of a message
+   * @param {number} [offset] in pixels from the top of the view; by default, it goes to the middle
+   */
   put(id, offset) {
     const message = this.find(id);
     if (message && offset === undefined) {

@@ -15,7 +15,7 @@ import { locales, say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Message} Message
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {import("../messages/timeline.js").Timeline} Timeline
- * @typedef {{room: string, root: number, anchor?: import("./threadreader.js").Anchor}} ThreadPlace
+ * @typedef {{room: string, root: number, anchor?: import("../reading/readinglist.js").Place}} ThreadPlace
  * @typedef {{target?: number, answer?: Message, keepFocus?: boolean}} Opening target: the reply to show; answer: what
  *   the user replies to; keepFocus: the user is typing elsewhere
  */
@@ -99,7 +99,7 @@ export class ThreadPanel {
   /** @returns {ThreadPlace | undefined} */
   get #place() {
     const thread = this.#thread;
-    return thread ? { room: thread.line.room.id, root: thread.root, anchor: this.#reader?.anchor } : undefined;
+    return thread ? { room: thread.line.room.id, root: thread.root, anchor: this.list.place } : undefined;
   }
 
   /** rememberPlace keeps the open thread with the entry of the browser's history that the user leaves. */
@@ -153,7 +153,7 @@ export class ThreadPanel {
     this.#takesFocus = true;
     this.#asked = root;
     this.#target = target;
-    this.#resumed = target ? { message: target, offset: targetOffset, newFrom: 0 } : undefined;
+    this.#resumed = target ? { id: target, offset: targetOffset } : undefined;
     this.chat.conversation.panel.want("thread", room);
   }
 
@@ -213,8 +213,8 @@ export class ThreadPanel {
   /** @param {Room} room @returns {import("../shell/panel.js").Content} */
   open(room) {
     this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked, this.chat.state.me.address);
-    this.#reader = new ThreadReader(this, this.#thread, this.#resumed);
-    this.list.open(this.#reader, this.#resumed?.newFrom);
+    this.#reader = new ThreadReader(this, this.#thread);
+    this.list.open(this.#reader, this.#resumed);
     this.keys.reset();
     fill(this.list.view);
     fill(this.said);

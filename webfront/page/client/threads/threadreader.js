@@ -4,10 +4,7 @@ import { isRead, unread } from "../reading/unread.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
- * @typedef {import("../reading/readinglist.js").Goal} Goal
  * @typedef {import("./threadmessages.js").Outlined} Outlined
- * @typedef {{message: number, offset: number, newFrom: number}} Anchor the first message in view, its distance in
- *   pixels from the top of the view, and the first reply below the line "New"
  */
 
 /** @param {Outlined[]} messages */
@@ -18,16 +15,12 @@ export class ThreadReader {
   #seeking = false; // the replies that the user has asked for are being loaded
   held = false; // replies were marked as unread: they stay so until the user leaves the thread or writes
 
-  /**
-   * @param {import("./thread.js").ThreadPanel} panel @param {import("./threadmessages.js").ThreadMessages} thread
-   * @param {Anchor} [resumed] where the user was before
-   */
-  constructor(panel, thread, resumed) {
+  /** @param {import("./thread.js").ThreadPanel} panel @param {import("./threadmessages.js").ThreadMessages} thread */
+  constructor(panel, thread) {
     this.panel = panel;
     this.chat = panel.chat;
     this.list = panel.list;
     this.thread = thread;
-    this.resumed = resumed;
   }
 
   get loaded() {
@@ -42,17 +35,6 @@ export class ThreadReader {
     return Boolean(this.chat.frame.shown);
   }
 
-  /** @returns {Anchor | undefined} where the user is; undefined: at the end, with everything read */
-  get anchor() {
-    const { placed, viewport, position } = this.list;
-    const { anchor, atEnd } = viewport;
-    if (!placed) {
-      return this.resumed;
-    }
-    const finished = atEnd && this.#unreadReplies().length === 0;
-    return anchor && !finished ? { message: anchor.id, offset: anchor.offset, newFrom: position.lineAt } : undefined;
-  }
-
   /**
    * needs reports whether the user's place, or an unread reply, may be among the earlier replies of a thread.
    * @param {number} root @param {number} before id of a reply
@@ -60,7 +42,7 @@ export class ThreadReader {
   needs(root, before) {
     const { room } = this.thread.line;
     return (
-      (this.anchor?.message ?? Infinity) < before ||
+      (this.list.place?.id ?? Infinity) < before ||
       this.chat.state.threads.unreadFrom(room.id, root) < before ||
       unread({ ...room, read: Math.max(room.read, root), last: before - 1 }) > 0 ||
       this.chat.state.urgentIn(room.id).some((id) => id > root && id < before)
@@ -129,23 +111,17 @@ export class ThreadReader {
     this.panel.drawMessages(this.thread, news);
   }
 
-  /** @param {Goal} goal */
+  /** @param {import("../reading/readinglist.js").Goal} goal */
   begin(goal) {
-    const { resumed } = this;
-    if (this.#seeking || !this.list.viewport.visible) {
-      return undefined;
-    }
-    const message = resumed && this.#messages().find((m) => m.id >= resumed.message);
-    return message ? { id: message.id, offset: resumed.offset } : goal;
+    return this.#seeking || !this.list.viewport.visible ? undefined : goal;
   }
 
   begun() {
     const { viewport } = this.list;
-    this.resumed = undefined;
     this.chat.conversation.linkFocus.give("thread", viewport.find(viewport.anchor?.id));
   }
 
-  /** @param {Goal} goal */
+  /** @param {"unread" | "end"} goal */
   async seek(goal) {
     if (goal === "end" || this.unreadEarlier().length > 0) {
       this.#seeking = true;

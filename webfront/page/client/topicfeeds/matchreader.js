@@ -5,11 +5,7 @@ import { isImported } from "./matchlist.js";
 import { MatchLoader } from "./matchloader.js";
 import { SeenMarker } from "./seenmarker.js";
 
-/**
- * @typedef {import("./matchlist.js").Match} Match
- * @typedef {import("../reading/readinglist.js").Goal} Goal
- * @typedef {import("../reading/readinglist.js").Place} Place
- */
+/** @typedef {import("./matchlist.js").Match} Match @typedef {import("../reading/readinglist.js").Goal} Goal */
 
 /** MatchReader lasts as long as one topic feed is shown. It is a Reader of readinglist.js. */
 export class MatchReader {
@@ -19,8 +15,6 @@ export class MatchReader {
   drawn = [];
   /** @type {Set<number>} new matches that were in view, and that the position has not passed yet */
   #shown = new Set();
-  /** @type {Place | "end" | undefined} where the user was before */
-  #resumed;
   #position = 0; // when it was last looked at
 
   /**
@@ -44,24 +38,14 @@ export class MatchReader {
       isShown: view.isShown,
       changed: view.changed,
       position: () => state.matches.position(id),
-      keepPlace: () => list.placed && this.open(list.viewport.atEnd && view.isShown() ? "end" : this.place),
+      keepPlace: () => list.placed && this.open(list.viewport.atEnd && view.isShown() ? "end" : list.place),
     });
   }
 
-  /** @param {Place | "end"} [resumed] by default, the list begins at the first new match */
-  open(resumed) {
-    this.#resumed = resumed;
-    this.loader.goal = typeof resumed === "object" ? resumed.id : (resumed ?? "unread");
-    this.list.open(this);
-  }
-
-  /** @returns {Place | undefined} where the user is; undefined: at the end, and nothing is new */
-  get place() {
-    const { anchor, atEnd } = this.list.viewport;
-    if (!this.list.placed) {
-      return this.#resumed === "end" ? undefined : this.#resumed;
-    }
-    return !anchor || (atEnd && this.newOffsets.length === 0) ? undefined : { ...anchor, wasAtEnd: atEnd };
+  /** @param {Goal} [goal] */
+  open(goal = "unread") {
+    this.loader.goal = typeof goal === "object" ? goal.id : goal;
+    this.list.open(this, goal);
   }
 
   get partial() {
@@ -108,21 +92,11 @@ export class MatchReader {
 
   /** @param {Goal} goal */
   begin(goal) {
-    const resumed = this.#resumed;
-    if (this.loader.goal !== undefined) {
-      return undefined;
-    }
-    if (typeof resumed !== "object") {
-      return resumed ?? goal;
-    }
-    const next = this.drawn.find((match) => match.offset > resumed.id && !isImported(match)); // if that one is gone
-    const id = this.list.viewport.find(resumed.id) ? resumed.id : next?.offset;
-    return id ? { ...resumed, id } : "end";
+    return this.loader.goal === undefined ? goal : undefined;
   }
 
-  /** @param {Goal} goal */
+  /** @param {"unread" | "end"} goal */
   seek(goal) {
-    this.#resumed = undefined;
     this.loader.goal = goal;
     this.loader.reload();
   }
@@ -155,11 +129,10 @@ export class MatchReader {
     if (upTo) {
       this.#advance(upTo);
     }
-    const watched = watching && viewport.atEnd;
     if (!watching) {
       this.marker.flush();
     }
-    this.view.looked(watched, Boolean(upTo));
+    this.view.looked(watching && viewport.atEnd, Boolean(upTo));
   }
 
   /** @param {number} offset */
@@ -175,14 +148,10 @@ export class MatchReader {
     const { more } = this.state.matches.of(this.id);
     const { above, below } = this.list.countOutOfView(this.newOffsets.filter((offset) => !this.#shown.has(offset)));
     return {
-      above: more && this.#lacksFirstNew && this.#firstDrawn > this.#newAfter ? Infinity : above,
+      above: more && !this.loader.list.reachesBackTo(this.#newAfter) ? Infinity : above,
       below: more && this.partial ? Infinity : below,
-      any: above + below > 0,
+      any: more || above + below > 0,
     };
-  }
-
-  get #firstDrawn() {
-    return this.drawn.find((match) => !isImported(match))?.offset ?? 0;
   }
 
   /** skip leaves the matches new: unlike the messages of a room, they are what the user has asked for. */

@@ -98,7 +98,7 @@ export class TopicFeedView {
     signal.addEventListener("abort", () => {
       size.disconnect();
       this.chat.topicFeeds.watched = "";
-      this.chat.topicFeeds.lastVisit = { entry: this.entry, place: this.reader.place, marked: this.#marked };
+      this.chat.topicFeeds.lastVisit = { entry: this.entry, place: this.list.place, marked: this.#marked };
       if (!this.chat.listeners.signal.aborted) {
         marker.flush();
       }
