@@ -243,7 +243,11 @@ async function opened(browser, toldFrom) {
   const rooms = { lobby: offsets.filter((offset) => offset >= toldFrom).map((offset) => [offset, offset]) };
   state.matches.take({ bonds: { seen: 10, more: toldFrom > 11, rooms } }, false, () => false);
   const list = { viewport: { atEnd: false }, watching: true };
-  const reader = new MatchReader(state, "bonds", list, { isShown: () => true, changed: () => null, looked: () => null });
+  const reader = new MatchReader(state, "bonds", list, {
+    isShown: () => true,
+    changed: () => null,
+    looked: () => null,
+  });
   const answer = (from, to, fields) => {
     const hits = offsets.filter((offset) => offset >= from && offset <= to).map((offset) => hit(offset));
     return browser.requests.find((r) => r.method === "GET").answer({ hits, as_of: 60, new_after: 10, ...fields });

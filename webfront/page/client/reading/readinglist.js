@@ -45,7 +45,7 @@ export class ReadingList {
   /** @type {Reader | null} */
   #reader = null;
   /** @type {Goal | null} where the view goes as soon as it can; null: it is placed */
-  goal = "unread";
+  #goal = "unread";
   #askedForUnread = false; // the user has gone to the first unread entry, which is like scrolling there
   #hasUnread = false;
   #begunAt = 0; // the unread entry at which the view began: what is drawn late, such as a preview, must not push it out
@@ -87,7 +87,7 @@ export class ReadingList {
 
   /** @param {Goal} goal */
   #aim(goal) {
-    this.goal = goal;
+    this.#goal = goal;
     this.#askedForUnread = false;
     this.#begunAt = 0;
     this.position = new ListPosition();
@@ -96,16 +96,18 @@ export class ReadingList {
 
   /** placed reports whether the view has gone to where the user should begin to read. */
   get placed() {
-    return this.goal === null;
+    return this.#goal === null;
   }
 
   /** @returns {Place | undefined} where the user is, for a later visit; undefined: at the end, with all entries read */
   get place() {
     const { anchor, atEnd } = this.viewport;
-    if (this.goal) {
-      return typeof this.goal === "object" ? this.goal : undefined;
+    if (this.#goal) {
+      return typeof this.#goal === "object" ? this.#goal : undefined;
     }
-    return anchor && (this.#hasUnread || !atEnd) ? { ...anchor, lineAt: this.position.lineAt, wasAtEnd: atEnd } : undefined;
+    return anchor && (this.#hasUnread || !atEnd)
+      ? { ...anchor, lineAt: this.position.lineAt, wasAtEnd: atEnd }
+      : undefined;
   }
 
   /** line is the line "New", if it is drawn. */
@@ -128,8 +130,8 @@ export class ReadingList {
     if (!reader?.loaded) {
       return;
     }
-    if (this.goal) {
-      this.#place(reader, this.goal);
+    if (this.#goal) {
+      this.#place(reader, this.#goal);
     } else {
       this.#read(); // what was in view before the news
       this.#update(reader);
@@ -156,7 +158,7 @@ export class ReadingList {
     if (!start) {
       return;
     }
-    this.goal = null;
+    this.#goal = null;
     position.load(contents);
     const firstNew = start === "unread" && position.firstUnseen(contents, true);
     if (typeof start === "object") {

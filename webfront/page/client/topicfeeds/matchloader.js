@@ -18,7 +18,9 @@ const pausePerText = 40; // at most 1,500 a minute, so that a flood leaves most 
 
 /** @param {Page} newest page of a topic feed @returns whether its first new match is on an earlier page */
 function lacksFirstNew({ hits, before, new_after = Infinity, as_of = 0 }) {
-  return Boolean(before) && new_after < as_of && hits.every((hit) => hit.message.importer || hit.offset > new_after + 1);
+  return (
+    Boolean(before) && new_after < as_of && hits.every((hit) => hit.message.importer || hit.offset > new_after + 1)
+  );
 }
 
 export class MatchLoader {

@@ -89,7 +89,8 @@ export class TopicFeedView {
   #listen() {
     const signal = this.closed;
     const { marker } = this.reader;
-    document.addEventListener("visibilitychange", () => this.draw(), { signal });
+    const shownOrHidden = () => (document.hidden ? this.draw() : this.loader.resume());
+    document.addEventListener("visibilitychange", shownOrHidden, { signal });
     addEventListener("blur", () => this.draw(), { signal });
     addEventListener("pagehide", () => marker.flush(), { signal });
     this.list.view.addEventListener("keydown", (e) => this.#step(e));
