@@ -73,6 +73,7 @@ type Room struct {
 	TopicSpans []spans.Span `json:"topic_spans,omitempty"` // the topic in parts, if it has markup or links
 
 	Guests []string `json:"guests,omitempty"` // the domains of the guests who can read it
+	Member bool     `json:"member,omitempty"` // the user has the role, which leaving the room does not end
 }
 
 // RoomOf returns a room as a user sees it.
@@ -100,6 +101,7 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		TopicSpans: spans.Parse(r.Info.Topic, nil), Guests: apart.GuestDomains(st, r.ID),
 		Everybody: rights.Join && isForEverybody(st, r), Partner: partnerOf(st, user, with, left),
 		AddInTrusted: addIn.Trusted,
+		Member:       rights.Member,
 		MayAdd:       st.Uses(event.Format05) && st.MayAddColleagues(r, user),
 		Seen:         m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,

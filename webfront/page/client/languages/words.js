@@ -17,8 +17,8 @@ export const locales = languages.filter((l) => {
   }
 });
 
-/** compare orders names as the user's language does. */
-export const { compare } = new Intl.Collator(locales);
+/** compare orders names as the user's language does, and Desk 2 before Desk 10. */
+export const { compare } = new Intl.Collator(locales, { numeric: true });
 
 // Letters that the server's search takes for others: Greek, Cyrillic, Hebrew, Arabic and Persian ones.
 const variants = new Map(

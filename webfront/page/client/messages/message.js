@@ -5,6 +5,7 @@ import { Attachment } from "../files/attachments.js";
 import { button, el, fill } from "../base/dom.js";
 import { shared } from "../files/files.js";
 import { markSearched, whyGone } from "../search/hits.js";
+import { markWords } from "../search/matches.js";
 import { icon } from "../base/icons.js";
 import { attached, slow, uploads } from "../writing/outbox.js";
 import { iconButton, initials, menuButton, toast } from "../base/parts.js";
@@ -42,7 +43,8 @@ export const mayCorrect = (m, room, me) =>
   room.corrections === true && m.by.address === me.address && !m.importer && !m.erased && !m.by_admin && !settled(m);
 
 /**
- * @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on
+ * @param {Message} m @param {Room} room @param {Person & Pick<import("../server/api.js").Me, "preferences">} me
+ * @param {MessageActions} on
  * @param {{follows: boolean, target: boolean, edits: boolean}} look it stands in a group; a link leads to it; the user edits it
  * @param {boolean} [withActions] false: the bar of actions stays empty until the caller calls addActions
  */
@@ -78,6 +80,9 @@ export function messageView(m, room, me, on, look, withActions = true) {
     shared(m.files, on.tell),
     el("div", { class: "actions" }),
   );
+  if (!own) {
+    markWords(view, me.preferences?.words ?? []);
+  }
   if (withActions) {
     addActions(view, m, room, me, on);
   }

@@ -14,7 +14,7 @@ import { say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Message} Message
  * @typedef {object} Scene what the list shows
  * @property {import("./timeline.js").Timeline} line
- * @property {import("../server/api.js").Person} me
+ * @property {import("../server/api.js").Me} me
  * @property {number} newAfter the line "New" stands after the message with this id
  * @property {number | null} target the message that a link leads to
  * @property {number} [editing] the message that the user edits
@@ -150,6 +150,7 @@ export class MessageList {
       m.withdrawn,
       m.erased,
       m.by_admin,
+      me.preferences?.words?.join(),
       mayCorrect(m, line.room, me),
     ];
     if (known && shows.every((v, i) => v === known.shows[i])) {

@@ -4,6 +4,7 @@ import { choices, form, prefer } from "../account/forms.js";
 import { el } from "../base/dom.js";
 import { toast } from "../base/parts.js";
 import { offerAnswered } from "./offer.js";
+import { myWordsField } from "./wordfield.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat */
@@ -26,24 +27,6 @@ function inBrowser({ notices }) {
     }
   };
   return { view, save };
-}
-
-/** @param {import("../server/api.js").Me} me */
-export function myWordsField(me) {
-  const words = el("input", {
-    id: "words",
-    dir: "auto",
-    value: me.preferences?.words?.join(", ") ?? "",
-    autocomplete: "off",
-    "aria-describedby": "wordhint",
-  });
-  const hint = el(
-    "small",
-    { id: "wordhint" },
-    say("Whole words or phrases, separated by commas. They notify you in all your rooms that are not muted."),
-  );
-  const view = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
-  return { view, value: () => words.value.split(/[,،、，]/u) };
 }
 
 /** @param {Chat} chat */

@@ -11,7 +11,7 @@ import { say } from "../languages/words.js";
 export const addInTab = (state, addToDraft) => ({
   icon: "addin",
   name: say("Add-in"),
-  eager: true,
+  resident: true,
   offered: (room) => room.add_in_url,
   open(room) {
     const view = el("div", { class: "addin" });

@@ -1,4 +1,5 @@
-// The messages between the web client and a trusted add-in (docs/reference/web-client.md, Add-ins).
+// What an add-in may do, and the messages between the web client and a trusted one
+// (docs/reference/web-client.md, Add-ins).
 
 /**
  * @typedef {object} Context
@@ -7,6 +8,24 @@
  * @property {string} theme
  * @property {string} language
  */
+
+/**
+ * framePermissions returns the attributes that say what an add-in may do. It can never lead the window elsewhere: the
+ * tabs that it opens have no opener, because of the page's Cross-Origin-Opener-Policy.
+ * @param {string} origin of the add-in @param {string} own of the page, whose cookies and storage no add-in gets
+ * @param {boolean} trusted
+ * @returns {{sandbox: string, allow?: string}}
+ */
+export function framePermissions(origin, own, trusted) {
+  const basic = "allow-scripts allow-forms allow-popups allow-downloads";
+  if (origin === own) {
+    return { sandbox: basic };
+  }
+  const sandbox = basic + " allow-same-origin";
+  return trusted
+    ? { sandbox: sandbox + " allow-popups-to-escape-sandbox allow-modals", allow: "clipboard-write; fullscreen" }
+    : { sandbox };
+}
 
 /** AddInBridge talks to one frame, and only while that frame shows one origin. */
 export class AddInBridge {

@@ -1,6 +1,6 @@
 // The add-in of a room: a page of another site, in a frame beside the conversation.
 
-import { AddInBridge } from "./addinbridge.js";
+import { AddInBridge, framePermissions } from "./addinbridge.js";
 import { el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { empty, toast } from "../base/parts.js";
@@ -40,7 +40,8 @@ export function showAddIn(view, state, first, addToDraft, signal) {
   let shown = "";
   /** @type {AddInBridge | null} */
   let bridge = null;
-  const load = (/** @type {string} */ name, /** @type {string} */ href) => {
+  /** @param {string} name @param {string} href @param {boolean} trusted */
+  const load = (name, href, trusted) => {
     const draft = (/** @type {string} */ text) => {
       const added = addToDraft(text);
       if (added) {
@@ -48,15 +49,17 @@ export function showAddIn(view, state, first, addToDraft, signal) {
       }
       return added;
     };
-    fill(view, ...framed(name, href));
+    fill(view, ...framed(name, href, trusted));
     const frame = view.querySelector("iframe");
     bridge = frame && new AddInBridge(frame, new URL(href).origin, () => contextOf(state, first.id, href), draft);
     frame?.addEventListener("load", () => bridge?.greet());
   };
-  const update = (/** @type {Room} */ { add_in: name = "", add_in_url: href = "" }) => {
-    if (shown !== name + " " + href) {
-      shown = name + " " + href; // a frame that is drawn again is loaded again
-      load(name, href);
+  /** @param {Room} room */
+  const update = ({ add_in: name = "", add_in_url: href = "", add_in_trusted: trusted = false }) => {
+    const wanted = [name, href, trusted].join(" ");
+    if (shown !== wanted) {
+      shown = wanted; // a frame that is drawn again is loaded again, and only then gets other permissions
+      load(name, href, trusted);
     }
     bridge?.update();
   };
@@ -69,8 +72,8 @@ export function showAddIn(view, state, first, addToDraft, signal) {
   return update;
 }
 
-/** @param {string} name @param {string} href */
-function framed(name, href) {
+/** @param {string} name @param {string} href @param {boolean} trusted */
+function framed(name, href, trusted) {
   const url = parsed(href);
   if (!url) {
     return [empty("addin", name, say("This add-in cannot be shown here."))];
@@ -92,11 +95,8 @@ function framed(name, href) {
       ),
     ];
   }
-  // It keeps its own cookies and storage, unless these are the page's. It can never lead the window elsewhere.
-  const sandbox =
-    "allow-scripts allow-forms allow-popups allow-downloads" +
-    (url.origin === location.origin ? "" : " allow-same-origin");
-  return [source, el("iframe", { sandbox, referrerpolicy: "no-referrer", title: name, src: href })];
+  const permissions = framePermissions(url.origin, location.origin, trusted);
+  return [source, el("iframe", { ...permissions, referrerpolicy: "no-referrer", title: name, src: href })];
 }
 
 /** @param {string} href */

@@ -8,6 +8,7 @@ import { groupMentions, Mentions } from "../reading/mentions.js";
 import { empty } from "../base/parts.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { editOrCreateRoom } from "./roomform.js";
+import { leaveRoom } from "./roommenu.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -80,7 +81,7 @@ function row(chat, first) {
   let r = first;
   const joined = el("span", { class: "badge good" }, say("Joined"));
   const action = button("", async () => {
-    r = (await (r.visitor ? chat.marks.set(r.id, { joined: true }) : chat.marks.leave(r.id))) ?? r;
+    r = (await (r.visitor ? chat.marks.set(r.id, { joined: true }) : leaveRoom(chat.marks, r))) ?? r;
     show();
   });
   const show = () => {

@@ -19,6 +19,20 @@ export function listButton(marks, room) {
   return iconButton("star", say("Favourite"), toggle, { class: "favourite", "aria-pressed": String(room.followed) });
 }
 
+const noticeShownFor = 10_000; // milliseconds
+
+/**
+ * leaveRoom takes a room out of the user's list. That changes no role, which the user may expect.
+ * @param {Marks} marks @param {Room} room
+ */
+export async function leaveRoom(marks, room) {
+  const left = await marks.leave(room.id);
+  if (left?.member && !left.direct && !left.everybody) {
+    toast(say("{0} has left your list, but you stay a member. A manager can remove you.", left.name), noticeShownFor);
+  }
+  return left;
+}
+
 /** @param {Marks} marks @param {Room} room @returns {import("../base/parts.js").Item[]} */
 export function listItems(marks, room) {
   if (room.visitor) {
@@ -41,7 +55,7 @@ export function listItems(marks, room) {
     {
       name: room.direct ? say("Close conversation") : say("Leave room"),
       icon: "leave",
-      run: () => marks.leave(room.id),
+      run: () => leaveRoom(marks, room),
     },
   ];
 }

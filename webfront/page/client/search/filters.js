@@ -84,19 +84,32 @@ const quoted = (value) => (/\s|^["“„«]|^$/u.test(value) ? `"${value}"` : va
 export const written = ({ words, filters }) =>
   [...filters.map(([operator, value]) => operator + ":" + quoted(value)), words].join(" ").trim();
 
+/** @param {Filter} filter */
+const namesRoomByID = ([operator, value]) => operator === "in" && /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/u.test(value);
+
 /**
- * shownValue returns the value of a filter for people. In a topic feed, a room that the user has lost is only an id.
+ * isUnknownRoom reports whether a filter of a topic feed names a room that the user has lost.
  * @param {Filter} filter @param {import("../shell/state.js").State} state
  */
-function shownValue([operator, value], state) {
-  const isRoomID = operator === "in" && /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/u.test(value);
-  return isRoomID ? (state.rooms.get(value)?.name ?? say("Unknown room")) : value;
+export const isUnknownRoom = (filter, state) => namesRoomByID(filter) && !state.rooms.get(filter[1])?.may_enter;
+
+/** @returns {Record<string, string>} by operator */
+const filterNames = () => ({ from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") });
+
+/** @returns {Record<string, string>} the names of filters that are only on or off */
+const switchNames = () => ({ "has,file": say("With a file"), "is,important": say("High importance") });
+
+/** @param {Filter} filter @param {import("../shell/state.js").State} state @returns it in the user's language */
+function shownFilter(filter, state) {
+  const [operator, value] = filter;
+  const room = isUnknownRoom(filter, state) ? say("Unknown room") : namesRoomByID(filter) && state.rooms.get(value)?.name;
+  return switchNames()[String(filter).toLowerCase()] ?? (filterNames()[operator] ?? operator) + ": " + (room || value);
 }
 
-/** @param {string} text of a query @param {import("../shell/state.js").State} state @returns it without ids of rooms */
+/** @param {string} text of a query @param {import("../shell/state.js").State} state @returns it for people to read */
 export function shownQuery(text, state) {
   const { words, filters } = parse(text);
-  return written({ words, filters: filters.map((filter) => [filter[0], shownValue(filter, state)]) });
+  return [words, ...filters.map((filter) => shownFilter(filter, state))].filter(Boolean).join(" · ");
 }
 
 /**
@@ -106,14 +119,9 @@ export function shownQuery(text, state) {
  * @param {(filters: Filter[]) => void} change
  */
 export function filterBar(filters, state, change) {
-  /** @type {Record<string, string>} */
-  const names = { from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") };
-  /** @type {Record<string, string>} filters that are only on or off */
-  const switches = { "has,file": say("With a file"), "is,important": say("High importance") };
+  const [names, switches] = [filterNames(), switchNames()];
   const active = filters.map((filter) => {
-    const [operator] = filter;
-    const value = shownValue(filter, state);
-    const text = switches[String(filter).toLowerCase()] ?? (names[operator] ?? operator) + ": " + value;
+    const text = shownFilter(filter, state);
     const remove = iconButton("close", say("Remove {0}", text), () => change(filters.filter((f) => f !== filter)));
     return el("li", { class: "on" }, el("bdi", {}, text), remove);
   });

@@ -22,6 +22,10 @@ import { locales, say } from "../languages/words.js";
  */
 
 const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle: "short" });
+const clock = new Intl.DateTimeFormat(locales, { timeStyle: "short" });
+
+/** @param {Date} at @returns its time, and its date unless that is today */
+const when = (at) => (at.toDateString() === new Date().toDateString() ? clock : moment).format(at);
 
 let opened = { address: "", words: "" }; // the last hit that the user has opened
 
@@ -60,9 +64,9 @@ export function messageCard({ room: id, name, message: m, excerpts = [] }, look 
     el("strong", { dir: "auto" }, m.by.name),
     accountBadge(m.by),
     name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
-    el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
+    el("small", {}, el("time", { datetime: m.at, title: moment.format(new Date(m.at)) }, when(new Date(m.at)))),
     m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
-    m.edited && !gone && !m.by_admin && el("small", {}, say("edited {0}", moment.format(new Date(m.edited)))),
+    m.edited && !gone && !m.by_admin && el("small", {}, say("edited {0}", when(new Date(m.edited)))),
     m.alert && el("span", { class: "badge warn" }, say("Important")),
     !gone && el("span", { class: "unseen" }, m.title || excerpt(m) || files[0]?.name), // tells the links of a list apart
   );

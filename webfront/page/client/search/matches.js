@@ -49,13 +49,8 @@ const bracketed = /^\w+\(\w*\)$/u; // such as f(x), whose bracket is not the sen
 const withoutPunctuation = (typed) =>
   typed.split(separator).map((word) => word.replace(opening, "").replace(closing, ""));
 
-/**
- * places returns where the words are in a text, in its order: at the beginning of other words, or inside of them if there is no such place.
- * @param {string} text @param {string} wanted
- * @returns {[number, number][]}
- */
-export function places(text, wanted) {
-  // Without its accents a text has another length, so each letter remembers its place.
+/** @param {string} text has another length without its accents, so each folded letter remembers its place */
+function foldWithPlaces(text) {
   let folded = "";
   /** @type {number[]} */
   const at = [];
@@ -64,7 +59,48 @@ export function places(text, wanted) {
     folded += letters;
     at.push(...Array(letters.length).fill(index));
   }
-  at.push(text.length);
+  return { folded, at: [...at, text.length] };
+}
+
+// A letter or digit of a script that has spaces between its words.
+const spaced = "(?![\\p{sc=Han}\\p{sc=Hiragana}\\p{sc=Katakana}\\p{sc=Thai}])[\\p{L}\\p{N}]";
+
+/** @type {WeakMap<string[], RegExp>} */
+const phrasePatterns = new WeakMap();
+
+/** @param {string[]} phrases @returns what finds any of them as whole words in a folded text, the longest first */
+function phrasePattern(phrases) {
+  const sources = phrases
+    .map((phrase) => fold(phrase).split(/\s+/u).flatMap(withoutPunctuation).filter(Boolean))
+    .filter((parts) => parts.length > 0)
+    .map((parts) => parts.map((part) => part.replace(/[$()*+.?[\\\]^{|}]/gu, "\\$&")).join("[^\\p{L}\\p{N}]+"))
+    .sort((a, b) => b.length - a.length);
+  const boundary = `(?!(?<=${spaced})${spaced})`;
+  return new RegExp(`${boundary}(?:${sources.join("|") || "(?!)"})${boundary}`, "gu");
+}
+
+/**
+ * phrasePlaces returns where whole words or phrases are in a text, in its order.
+ * @param {string} text @param {string[]} phrases
+ * @returns {[number, number][]}
+ */
+export function phrasePlaces(text, phrases) {
+  const pattern = phrasePatterns.get(phrases) ?? phrasePattern(phrases);
+  phrasePatterns.set(phrases, pattern);
+  if (fold(text).search(pattern) < 0) {
+    return []; // as for most messages: folding letter by letter is slow
+  }
+  const { folded, at } = foldWithPlaces(text);
+  return [...folded.matchAll(pattern)].map(({ 0: found, index = 0 }) => [at[index], at[index + found.length]]);
+}
+
+/**
+ * places returns where the words are in a text, in its order: at the beginning of other words, or inside of them if there is no such place.
+ * @param {string} text @param {string} wanted
+ * @returns {[number, number][]}
+ */
+export function places(text, wanted) {
+  const { folded, at } = foldWithPlaces(text);
   return soughtWords(wanted)
     .flatMap((phrase) => phrase.split(/[\s"“”„«»]+/u))
     .flatMap((word) => (folded.includes(fold(word)) ? word : word.split(/\p{Default_Ignorable_Code_Point}/u)))
@@ -87,14 +123,14 @@ export function places(text, wanted) {
 
 /**
  * markWords marks the words of a search in a text that is drawn. A word may run through several elements.
- * @param {Element} root @param {string} wanted
+ * @param {Element} root @param {string | string[]} wanted a search, or whole words and phrases
  */
 export function markWords(root, wanted) {
-  if (!wanted) {
+  if (wanted.length === 0) {
     return;
   }
   const { text, nodes } = textNodes(root);
-  const found = places(text, wanted);
+  const found = typeof wanted === "string" ? places(text, wanted) : phrasePlaces(text, wanted);
   let next = 0; // the places before this one end before the node
   for (const { node, start } of nodes) {
     while (found[next]?.[1] <= start) {

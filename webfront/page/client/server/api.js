@@ -20,7 +20,7 @@ import { say } from "../languages/words.js";
  *   may_pin?: boolean, may_react?: boolean, visitor?: boolean, removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean,
  *   direct?: boolean, with?: Person[], revision?: number, offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean,
  *   invited_by_name?: boolean, left?: Person[], seen?: number[], folds?: boolean, folded?: number[][], read_only?: boolean, may_add?: boolean,
- *   topic_spans?: Span[], guests?: string[]}} Listed
+ *   topic_spans?: Span[], guests?: string[], member?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, thread_only?: boolean, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean,

@@ -1,6 +1,6 @@
 // The panel beside a conversation. It shows one of its tabs for the current room, and stays open when the user goes to another room.
 
-import { el, fill } from "../base/dom.js";
+import { el, renew } from "../base/dom.js";
 import { iconButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
 import { isInputMethodKey } from "../base/keyboard.js";
@@ -15,7 +15,8 @@ import { isInputMethodKey } from "../base/keyboard.js";
  * @property {import("../base/icons.js").Icon} icon
  * @property {string} name
  * @property {(room: Room) => unknown} [offered] false: the room does not have it
- * @property {boolean} [eager] it opens with the room if there is space beside it, until the user closes it there
+ * @property {boolean} [resident] it opens with the room if there is space beside it, until the user closes it there.
+ *   Its content lasts until the user leaves the room, even while it is closed or another tab is shown.
  * @property {(room: Room) => number | string} [count] stands beside its icon
  * @property {(room: Room) => Content} open
  */
@@ -36,7 +37,10 @@ export class Panel {
   toggled = () => {};
   #room = "";
   #chosen = matchMedia("(min-width: 110em)").matches ? "about" : ""; // a wide window has the space for one from the start
-  #declined = new Set(); // rooms in which the user has left an eager tab
+  #declined = new Set(); // rooms in which the user has closed the resident tab
+  #chosenHere = false; // the chosen tab is not just left open from another room, so it goes before the resident one
+  /** @type {{key: string, content: Content, body: HTMLElement} | null} a frame is loaded again if its body is moved */
+  #resident = null;
   /** @type {Element | null} has the focus again when the panel is closed */
   #opener = null;
   /** @type {{key: string, room: string} | null} a tab that opens as soon as its room is shown */
@@ -77,7 +81,6 @@ export class Panel {
     this.#wanted = { key, room };
     this.#chosen = key && this.#chosen;
     this.#opener = document.activeElement;
-    this.#declined.add(room);
   }
 
   /** @param {Room} room @returns the keys of its tabs */
@@ -102,11 +105,15 @@ export class Panel {
       this.#opener = document.activeElement;
     }
     this.#chosen = key;
-    if (this.tabs[this.key]?.eager) {
+    this.#chosenHere = true;
+    if (this.tabs[key]?.resident) {
+      this.#declined.delete(this.#room);
+    } else if (!key && this.tabs[this.key]?.resident) {
       this.#declined.add(this.#room);
     }
     this.chosen();
-    /** @type {HTMLElement | null} */ (this.view.querySelector("h2") ?? this.#opener)?.focus({ preventScroll: true });
+    const focused = (key && this.view.querySelector("h2")) || this.#opener;
+    /** @type {HTMLElement | null} */ (focused)?.focus({ preventScroll: true });
   }
 
   /** @param {Room} [room] */
@@ -119,35 +126,76 @@ export class Panel {
     const wanted = this.#wanted?.room === this.#room ? this.#wanted.key : "";
     if (wanted || (moved && room)) {
       this.#chosen = wanted || this.#chosen;
+      this.#chosenHere = wanted !== "";
       this.#wanted = null;
     }
-    const unlisted = Object.keys(this.tabs).filter((key) => !order.includes(key));
-    const keys = room ? [...this.of(room), ...unlisted] : [];
-    const eager = keys.find((k) => this.tabs[k].eager && !covers() && !this.#declined.has(this.#room));
-    const key = eager ?? (keys.includes(this.#chosen) ? this.#chosen : "");
-    if (moved || wanted || key !== this.key) {
-      this.key = key;
+    const key = room ? this.#keyFor(room) : "";
+    const changes = moved || wanted || key !== this.key;
+    if (changes && this.content !== this.#resident?.content) {
       this.content?.close?.();
-      this.content = room && key ? this.tabs[key].open(room) : null;
+    }
+    this.#keepResident(moved ? undefined : room);
+    if (changes) {
+      this.key = key;
+      this.content = room && key ? this.#open(key, room) : null;
       this.#draw();
       this.content?.shown?.();
-    } else if (room) {
+    } else if (room && this.content !== this.#resident?.content) {
       this.content?.update?.(room);
     }
   }
 
+  /** @param {Room} room @returns the key of the tab to show */
+  #keyFor(room) {
+    const keys = [...this.of(room), ...Object.keys(this.tabs).filter((key) => !order.includes(key))];
+    const chosen = keys.includes(this.#chosen) ? this.#chosen : "";
+    const resident = keys.find((key) => this.tabs[key].resident && !covers() && !this.#declined.has(room.id));
+    return (this.#chosenHere && chosen) || resident || chosen;
+  }
+
+  /** @param {Room} [room] in which the user has stayed. The resident tab ends without it, or if it is not offered. */
+  #keepResident(room) {
+    const resident = this.#resident;
+    if (room && resident && this.of(room).includes(resident.key)) {
+      resident.content.update?.(room);
+    } else {
+      resident?.content.close?.();
+      resident?.body.remove();
+      this.#resident = null;
+    }
+  }
+
+  /** @param {string} key @param {Room} room */
+  #open(key, room) {
+    if (this.#resident?.key === key) {
+      return this.#resident.content;
+    }
+    const content = this.tabs[key].open(room);
+    if (this.tabs[key].resident) {
+      this.#resident = { key, content, body: bodyOf(content) };
+    }
+    return content;
+  }
+
   #draw() {
-    this.view.hidden = !this.content;
+    const [content, resident] = [this.content, this.#resident];
+    const kept = resident ? [resident.body] : [];
+    this.view.hidden = !content;
     this.view.dataset.tab = this.key;
-    if (!this.content) {
-      fill(this.view);
+    resident?.body.toggleAttribute("hidden", content !== resident.content);
+    // What looks equal may belong to another room or thread, so only the resident tab stays.
+    [...this.view.children].filter((child) => child !== resident?.body).forEach((child) => child.remove());
+    if (!content) {
       return;
     }
     const { name } = this.tabs[this.key];
-    const { subtitle, tool } = this.content;
-    const title = el("div", { class: "grow heading" }, el("h2", { class: "cut", tabindex: "-1" }, name), subtitle);
-    const header = el("header", {}, title, tool, this.closeButton);
+    const heading = el("h2", { class: "cut", tabindex: "-1" }, name);
+    const title = el("div", { class: "grow heading" }, heading, content.subtitle);
+    const header = el("header", {}, title, content.tool, this.closeButton);
     this.view.setAttribute("aria-label", name);
-    fill(this.view, header, el("div", { class: "content", tabindex: "0" }, this.content.view));
+    renew(this.view, header, ...(content === resident?.content ? [] : [bodyOf(content)]), ...kept);
   }
 }
+
+/** @param {Content} content */
+const bodyOf = (content) => el("div", { class: "content", tabindex: "0" }, content.view);

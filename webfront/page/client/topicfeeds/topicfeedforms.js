@@ -4,9 +4,10 @@ import { form, prefer } from "../account/forms.js";
 import { el, fill } from "../base/dom.js";
 import { sure, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
-import { myWordsField } from "../notifications/notificationforms.js";
-import { filterBar, parse, written } from "../search/filters.js";
+import { myWordsField, wordListField } from "../notifications/wordfield.js";
+import { filterBar, isUnknownRoom, parse, written } from "../search/filters.js";
 import { refused } from "../search/search.js";
+import { listAsQuery } from "../search/wordlist.js";
 import { ask, newKey, Refusal } from "../server/api.js";
 import { topicFeedAddress, topicFeedName } from "./naming.js";
 
@@ -45,18 +46,20 @@ const field = (label, input) => el("div", { class: "field" }, el("label", { for:
 /** @param {Chat} chat @param {string} query @returns the words and filters of a search, as the search has them */
 function queryFields(chat, query) {
   const chosen = parse(query);
-  const words = el("input", { id: "topic-words", dir: "auto", autocomplete: "off", value: chosen.words });
+  const hint = say("A message needs all words. For any of them, put commas, lines or OR between.");
+  const explain = (/** @type {string} */ text) =>
+    listAsQuery(text) === text.trim() ? "" : say("Finds: {0}", listAsQuery(text));
+  const words = wordListField({ id: "topic-words", label: say("Words"), hint, text: chosen.words }, explain);
   const bar = el("div");
   const choose = (/** @type {typeof chosen.filters} */ filters) => {
     chosen.filters = filters;
     fill(bar, filterBar(filters, chat.state, choose));
-    words.focus(); // the button that had the focus is gone
+    words.box.focus(); // the button that had the focus is gone
   };
   choose(chosen.filters);
-  const view = field(say("Words"), words);
-  view.append(el("small", { id: "topic-hint" }, say("A message needs all words. For any of them, put OR between.")));
-  words.setAttribute("aria-describedby", "topic-hint");
-  return { views: [view, bar], value: () => written({ ...chosen, words: words.value }) };
+  // A stored query, or that of a search, keeps its meaning.
+  const text = () => (words.isChanged() ? listAsQuery(words.box.value) : chosen.words);
+  return { views: [words.view, bar], value: () => written({ ...chosen, words: text() }) };
 }
 
 /**
@@ -102,13 +105,17 @@ export function createTopicFeed(chat, query) {
 
 /** @param {Chat} chat @param {TopicFeed} feed only what the user changes is sent, so another device's change stays */
 function editTopicFeed(chat, feed) {
-  topicFeedForm(chat, say("Edit topic feed"), feed, ({ name, query, notify }) =>
-    store(chat, "PATCH", feed.id, {
+  topicFeedForm(chat, say("Edit topic feed"), feed, async ({ name, query, notify }) => {
+    const isNewQuery = query !== written(parse(feed.query ?? ""));
+    if (isNewQuery && parse(query).filters.some((filter) => isUnknownRoom(filter, chat.state))) {
+      throw new Error(say("You can no longer read a room of this topic feed. Remove the filter “Unknown room”."));
+    }
+    await store(chat, "PATCH", feed.id, {
       ...(name !== feed.name && { name }),
-      ...(query !== written(parse(feed.query ?? "")) && { query, time_zone: timeZone() }),
+      ...(isNewQuery && { query, time_zone: timeZone() }),
       ...(notify !== Boolean(feed.notify) && { notify }),
-    }),
-  );
+    });
+  });
 }
 
 /** @param {Chat} chat */
