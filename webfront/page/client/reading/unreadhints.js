@@ -1,10 +1,10 @@
-// The buttons at the edges of the list of rooms that point to unread rooms out of view.
+// The buttons in the rules above and below the list of rooms, which point to unread rooms out of view.
 
 import { el } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {{line: HTMLElement, number: number}} UnreadLine number: its mentions or direct messages */
+/** @typedef {{line: HTMLElement, number: number}} UnreadLine number: the red one of the line */
 
 /** Hint is the button of one edge. */
 class Hint {
@@ -39,14 +39,12 @@ export class UnreadHints {
   /** @type {UnreadLine[]} */
   #lines = [];
   #frame = 0;
-  #above = new Hint("up", say("Unread above"));
-  #below = new Hint("down", say("Unread below"));
+  above = new Hint("up", say("Unread above"));
+  below = new Hint("down", say("Unread below"));
 
   /** @param {HTMLElement} list the element that scrolls */
   constructor(list) {
     this.list = list;
-    list.prepend(this.#above.view);
-    list.append(this.#below.view);
     list.addEventListener("scroll", () => this.#measureSoon());
     new ResizeObserver(() => this.#measureSoon()).observe(list);
   }
@@ -65,8 +63,8 @@ export class UnreadHints {
         const box = unread.line.getBoundingClientRect();
         return { ...unread, middle: box.top + box.height / 2 };
       });
-      this.#above.show(placed.filter(({ middle }) => middle < top).reverse());
-      this.#below.show(placed.filter(({ middle }) => middle > bottom));
+      this.above.show(placed.filter(({ middle }) => middle < top).reverse());
+      this.below.show(placed.filter(({ middle }) => middle > bottom));
     });
   }
 }

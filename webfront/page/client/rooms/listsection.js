@@ -6,16 +6,22 @@ import { icon } from "../base/icons.js";
 import { toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
-/** @param {number} n @param {boolean} [quiet] the messages are unread, but not meant for the user */
-export function count(n, quiet = false) {
-  const most = quiet ? 999 : 99;
-  return el("span", { class: quiet ? "count quiet" : "count", "data-count": n > most ? most + "+" : n, hidden: !n });
+/** @typedef {import("../reading/summary.js").Counts} Counts */
+
+/**
+ * countBadge returns the one number of a line: in red what is due, and otherwise in grey what is unread.
+ * @param {Pick<Counts, "unread" | "due">} counts
+ */
+export function countBadge({ unread, due }) {
+  const n = due || unread;
+  return el("span", { class: due ? "count" : "count quiet", "data-count": n > 99 ? "99+" : n, hidden: !n });
 }
 
-/** @param {number} unread @param {number} due mentions and direct messages @returns the numbers at the end of a line */
-export const counts = (unread, due) => [
-  ...(unread > due ? [count(unread, true)] : []),
-  ...(due > 0 ? [count(due)] : []),
+/** @param {Counts} counts @returns {string[]} them in words, for screen readers */
+export const countWords = ({ unread, urgent, mentions }) => [
+  ...(unread > 0 ? [say("{0} unread", unread)] : []),
+  ...(mentions > 0 ? [say("mentions you")] : []),
+  ...(urgent > mentions ? [say("{0} urgent", urgent)] : []),
 ];
 
 export class ListSection {
@@ -55,15 +61,14 @@ export class ListSection {
 
   /**
    * showToggle makes the heading a button, with the sums of the rooms that it hides.
-   * @param {boolean} collapsed @param {Record<"unread" | "due" | "mentions", number>} hidden
+   * @param {boolean} collapsed @param {Counts} hidden
    */
-  showToggle(collapsed, { unread, due, mentions }) {
-    const words = [unread > 0 && say("{0} unread", unread), mentions > 0 && say("mentions you")];
+  showToggle(collapsed, hidden) {
     this.toggle.setAttribute("aria-label", this.#name.textContent ?? "");
     this.toggle.setAttribute("aria-expanded", String(!collapsed));
-    this.toggle.setAttribute("aria-description", words.filter(Boolean).join(", "));
-    this.toggle.classList.toggle("unread", unread > 0);
-    renew(this.toggle, this.#arrow, this.#name, ...counts(unread, due));
+    this.toggle.setAttribute("aria-description", countWords(hidden).join(", "));
+    this.toggle.classList.toggle("unread", hidden.unread > 0);
+    renew(this.toggle, this.#arrow, this.#name, countBadge(hidden));
     renew(this.#title, this.toggle);
   }
 

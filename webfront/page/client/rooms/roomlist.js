@@ -2,21 +2,24 @@
 
 import { compactItem } from "../account/account.js";
 import { ask } from "../server/api.js";
-import { el, fill, renew } from "../base/dom.js";
-import { roomIcon } from "./header.js";
+import { el, renew } from "../base/dom.js";
 import { icon } from "../base/icons.js";
-import { count, counts, draggedRoom, ListSection } from "./listsection.js";
+import { Inboxes } from "./inboxes.js";
+import { draggedRoom, ListSection } from "./listsection.js";
 import { afterPaint } from "../base/paint.js";
 import { allHaveLeft, onlyPartner } from "../people/partners.js";
-import { iconButton, menuButton, toast } from "../base/parts.js";
-import { avatar } from "../people/presence.js";
+import { iconButton, menu, menuButton, toast } from "../base/parts.js";
+import { roomLink, updateLink } from "./roomlink.js";
+import { listItems } from "./roommenu.js";
 import { ownKey, RoomOrder } from "./roomorder.js";
+import { SteadyPointer } from "./steadypointer.js";
 import { Switcher } from "../search/switcher.js";
-import { isFinished } from "../reading/summary.js";
-import { due, muted, unread, weight } from "../reading/unread.js";
+import { roomNotifications } from "../notifications/notifications.js";
+import { isFinished, roomCounts, sectionCounts, summarize } from "../reading/summary.js";
 import { UnreadHints } from "../reading/unreadhints.js";
 import { userIsWatching } from "../reading/watching.js";
 import { markAllAsRead } from "../reading/catchup.js";
+import { topicFeedAddress, topicFeedName } from "../topicfeeds/naming.js";
 import { editOrCreateRoom } from "./roomform.js";
 import { say } from "../languages/words.js";
 
@@ -28,14 +31,13 @@ const firstLines = 50; // of each section are drawn before its other lines
 const linesAtOnce = 150; // are added in a step, so that the page answers keys meanwhile; more in a very long list
 const firstMessagesWithin = 500; // milliseconds that a long list waits for the first messages
 
-/** @param {import("../base/icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
-const entry = (sign, name, attributes) =>
-  el(
-    attributes.href ? "a" : "button",
-    { class: "entry", ...attributes },
-    icon(sign),
-    el("span", { class: "name cut" }, name),
-  );
+/** @param {import("../base/icons.js").Icon} sign @param {string} name @param {() => unknown} onclick */
+const action = (sign, name, onclick) =>
+  el("button", { type: "button", class: "entry", onclick }, icon(sign), el("span", { class: "name cut" }, name));
+
+/** @param {import("./inboxes.js").Place} place */
+const iconLink = ({ href, name, sign }) =>
+  el("a", { class: "button icon", href, title: name }, icon(sign), el("span", { class: "unseen" }, name));
 
 /** @param {(module: typeof import("./ownsections.js")) => unknown} use */
 const withOwnSections = (use) =>
@@ -57,38 +59,35 @@ export class RoomList {
   /** @type {Map<string, ListSection>} by the keys of RoomOrder */
   #parts = new Map();
   order = new RoomOrder();
+  inboxes = new Inboxes();
+  /** @type {import("./inboxes.js").Place[]} in the header; a guest has none */
+  #catalogues = [];
 
   /** @param {import("../shell/chat.js").Chat} chat */
   constructor(chat) {
     this.chat = chat;
     this.switcher = new Switcher(chat, (r) => this.item(r));
     this.box = this.switcher.box;
-    this.allUnread = entry("unread", say("All unread"), { href: "#/unread" });
-    this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
-    this.mentions.append(count(0));
-    this.threads = entry("chat", say("Threads"), { href: "#/threads" });
-    this.threads.append(count(0));
-    this.directory = entry("users", say("Directory"), { href: "#/directory" });
-    const mayInvite = chat.state.me.may_invite && chat.offer.console;
+    if (!chat.state.me.guest) {
+      this.#catalogues = [
+        { href: "#/browse", name: say("Browse rooms"), sign: "browse" },
+        { href: "#/directory", name: say("Directory"), sign: "users" },
+      ];
+    }
+    this.links = this.#catalogues.map(iconLink);
+    const mayInvite = chat.state.me.may_invite && chat.offer.console && !chat.state.me.guest;
     const invite = () =>
       import("../people/invite.js").then(
         ({ invitePeople }) => invitePeople(chat, Boolean(chat.offer.mail)),
         () => toast(say("The server cannot be reached.")),
       );
-    this.invite = mayInvite && entry("plus", say("Invite people"), { type: "button", onclick: invite });
-    this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
-    this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
-    const forStaff = chat.state.me.guest ? [] : [this.browse, this.directory, this.invite];
-    this.links = el("div", { class: "list-links" }, this.saved, ...forStaff);
-    this.#addSection("waiting", "", say("Unread direct messages")).items.ariaLabel = say("Direct messages");
+    this.invite = el("div", { class: "list-end" }, mayInvite && action("plus", say("Invite people"), invite));
+    this.#addSection("waiting", "", say("Direct messages")).header.remove(); // their faces say what they are
     this.#addSection("favourites", "favourites", say("Favourites"));
     this.rooms = this.#addSection("rooms", "rooms", say("Rooms"));
     this.rooms.header.append(menuButton("more", say("Options of the list"), () => this.#menu()));
-    this.newSection = entry("folder", say("New section"), { type: "button", onclick: () => this.#createSection() });
-    const createRoom = entry("plus", say("Create room"), {
-      type: "button",
-      onclick: () => editOrCreateRoom(chat, null),
-    });
+    this.newSection = action("folder", say("New section"), () => this.#createSection());
+    const createRoom = action("plus", say("Create room"), () => editOrCreateRoom(chat, null));
     this.rooms.view.append(...(chat.state.me.guest ? [] : [createRoom]), this.newSection);
     for (const part of [this.rooms, this.#addSection("direct", "direct", say("Direct messages"))]) {
       part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(chat, room, "")));
@@ -99,10 +98,23 @@ export class RoomList {
       const id = e.target instanceof Element && e.target.closest("a")?.hash.slice(1);
       return id && chat.marks.set(id, { joined: true });
     });
-    this.inboxes = el("div", { class: "inboxes" }, this.allUnread, this.mentions, this.threads); // they do not scroll
-    this.all = el("div", {}, this.links, this.rooms.view);
+    this.all = el("div", {}, this.rooms.view);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
+    this.pointer = new SteadyPointer(this.view, this.all, () => this.show());
+  }
+
+  /** @returns {import("./inboxes.js").Place[]} all that the side bar leads to, except rooms */
+  get places() {
+    const { topicFeeds } = this.chat;
+    /** @type {import("./inboxes.js").Place[]} */
+    const feeds = topicFeeds.listed.map((f) => ({
+      href: topicFeedAddress(f.id),
+      name: topicFeedName(f),
+      sign: "feed",
+    }));
+    const inboxes = this.inboxes.places.filter(({ key }) => key !== "important" || topicFeeds.find(key));
+    return [...feeds, ...inboxes, ...this.#catalogues];
   }
 
   /** @param {string} key @param {string} id @param {string} name */
@@ -154,7 +166,8 @@ export class RoomList {
   #sections() {
     const { state, drafts } = this.chat;
     const all = [...state.rooms.values()].filter((r) => state.lists(r) || r.id === state.current || drafts.in(r.id));
-    return this.order.arrange(all, state.current, (r) => this.#weight(r) > 0, this.ownSections);
+    this.order.held = this.pointer.inside;
+    return this.order.arrange(all, state.current, (r) => this.#isUnread(r), this.ownSections);
   }
 
   /** mine has the user's rooms in the order of the list, including those that it hides. */
@@ -163,13 +176,8 @@ export class RoomList {
   }
 
   /** @param {Room} r */
-  #due(r) {
-    return due(r, this.chat.state.mentionsIn(r.id).length);
-  }
-
-  /** @param {Room} r */
-  #weight(r) {
-    return weight(r, this.chat.state.mentionsIn(r.id).length);
+  #isUnread(r) {
+    return roomCounts(this.chat.state, r).unread > 0;
   }
 
   /**
@@ -178,9 +186,9 @@ export class RoomList {
    */
   first() {
     const open = this.mine.filter(
-      (r) => r.may_enter && !isFinished(this.chat.state, r) && !(r.direct && this.#weight(r) > 0),
+      (r) => r.may_enter && !isFinished(this.chat.state, r) && !(r.direct && this.#isUnread(r)),
     );
-    return open.sort((a, b) => Number(this.#weight(b) > 0) - Number(this.#weight(a) > 0) || b.people - a.people)[0];
+    return open.sort((a, b) => Number(this.#isUnread(b)) - Number(this.#isUnread(a)) || b.people - a.people)[0];
   }
 
   /** offer fetches rooms to join, if the user has few. */
@@ -205,25 +213,17 @@ export class RoomList {
     const ids = new Set(mine.map((r) => r.id));
     this.#offers = this.#offers.filter((r) => state.rooms.get(r.id)?.visitor ?? true);
     this.all.hidden = this.switcher.active;
-    this.inboxes.hidden = this.switcher.active;
-    const unreadLines = this.#drawSections({ ...sections, offers: this.#offers.filter((r) => !ids.has(r.id)) });
-    this.hints.show(this.switcher.active ? [] : unreadLines);
-    const withUnread = mine.filter((r) => this.#weight(r) > 0);
-    this.#pointToUnread(withUnread.filter((r) => r.id !== state.current));
+    this.pointer.during(() => {
+      this.chat.topicFeeds.show();
+      const unreadLines = this.#drawSections({ ...sections, offers: this.#offers.filter((r) => !ids.has(r.id)) });
+      this.hints.show(this.switcher.active ? [] : unreadLines);
+    });
     frame.shown?.listChanged?.();
-    this.chat.topicFeeds.show();
-    const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
-    renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
-    this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
-    const replies = state.unreadReplies;
-    renew(this.threads, ...[...this.threads.children].slice(0, -1), count(replies));
-    this.threads.classList.toggle("unread", replies > 0);
-    this.threads.setAttribute("aria-description", replies > 0 ? say("{0} unread", replies) : "");
-    for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse, this.directory]) {
-      link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
-    }
-    const number = withUnread.reduce((n, r) => n + this.#due(r), 0);
-    frame.count(number || (withUnread.length + replies > 0 ? "•" : 0));
+    const summary = summarize(state);
+    this.inboxes.show(summary, Boolean(this.chat.topicFeeds.find("important")));
+    this.links.forEach((link) => (link.ariaCurrent = link.hash === location.hash ? "page" : null));
+    this.#pointToUnread(summary.elsewhere);
+    frame.count(summary.badge);
   }
 
   /** @param {Record<string, Room[]>} sections @returns the lines that stand for unread messages, in their order */
@@ -235,9 +235,8 @@ export class RoomList {
     this.#parts.forEach((_, key) => key in sections || this.#parts.delete(key));
     this.newSection.hidden = !me.format_06;
     const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
-    const views = [this.chat.topicFeeds.view, ...drawn.map(({ view }) => view)];
-    const needsSpace = me.preferences?.compact || me.topic_feeds?.some((feed) => !feed.built_in);
-    renew(this.all, ...(needsSpace ? [...views, this.links] : [this.links, ...views]));
+    const [waiting, ...others] = drawn.map(({ view }) => view);
+    renew(this.all, waiting, this.chat.topicFeeds.view, ...others, this.invite);
     if (focused instanceof HTMLElement && focused !== document.activeElement) {
       focused.focus({ preventScroll: true }); // it has moved
     }
@@ -246,7 +245,8 @@ export class RoomList {
     } else {
       this.#scrollToCurrent();
     }
-    return drawn.flatMap(({ unreadLines }) => unreadLines);
+    const [first, ...later] = drawn.map(({ unreadLines }) => unreadLines);
+    return [first, this.chat.topicFeeds.unreadLines, ...later].flat();
   }
 
   /**
@@ -258,20 +258,18 @@ export class RoomList {
     const part = /** @type {ListSection} */ (this.#parts.get(key));
     const collapsed = this.#isCollapsed(key);
     const unreadOnly = part.id !== "" && Boolean(drafts.read("unread only"));
-    const wanted = (/** @type {Room} */ r) => !unreadOnly || r.id === state.current || r.invited || this.#weight(r) > 0;
+    const wanted = (/** @type {Room} */ r) => !unreadOnly || r.id === state.current || r.invited || this.#isUnread(r);
     const rooms = all.filter((r) => wanted(r) && !isFinished(this.chat.state, r));
     const shown = collapsed ? rooms.filter((r) => r.id === state.current) : rooms;
-    const waiting = rooms.filter((r) => r.id !== state.current && this.#weight(r) > 0);
+    const waiting = rooms.filter((r) => r.id !== state.current && this.#isUnread(r));
     part.view.hidden = rooms.length === 0 && part !== this.rooms && (unreadOnly || key !== ownKey(part.id));
     renew(part.items, ...(this.switcher.active ? [] : shown.slice(0, limit)).map((r) => this.item(r)));
     if (part.id && state.me.format_06) {
-      const sum = (/** @type {(r: Room) => number} */ of) => (collapsed ? waiting.reduce((n, r) => n + of(r), 0) : 0);
-      const mentions = sum((r) => state.mentionsIn(r.id).length);
-      part.showToggle(collapsed, { unread: sum((r) => this.#weight(r)), due: sum((r) => this.#due(r)), mentions });
+      part.showToggle(collapsed, sectionCounts(state, collapsed ? waiting : []));
     }
     const unreadLines = waiting.flatMap((r) => {
       const line = collapsed ? part.header : this.#lines.get(r)?.item;
-      return line?.parentElement ? { line, number: this.#due(r) } : [];
+      return line?.parentElement ? { line, number: roomCounts(state, r).due } : [];
     });
     return { view: part.view, complete: shown.length <= limit, unreadLines };
   }
@@ -311,18 +309,15 @@ export class RoomList {
   }
 
   /**
-   * pointToUnread shows that other rooms have unread messages: on All unread, and on a phone's back arrow
-   * and the button that closes the panel above it.
-   * @param {Room[]} others
+   * pointToUnread shows that something waits outside the open room, where a phone hides the side bar: on the back
+   * arrow, and on the button that closes the panel above it.
+   * @param {ReturnType<typeof summarize>["elsewhere"]} elsewhere
    */
-  #pointToUnread(others) {
+  #pointToUnread({ unread, due: number }) {
     const { frame, conversation } = this.chat;
     const { closeButton } = conversation.panel;
     const phone = matchMedia("(max-width: 45em)").matches;
-    const says = others.length > 0 ? say("Conversations with unread messages: {0}", others.length) : "";
-    const number = others.reduce((n, r) => n + this.#due(r), 0);
-    this.allUnread.classList.toggle("unread", others.length > 0);
-    this.allUnread.setAttribute("aria-description", says);
+    const says = unread > 0 ? say("{0} unread", unread) : "";
     for (const back of [...frame.view.querySelectorAll("main > header > .back"), closeButton]) {
       back.setAttribute("aria-description", phone || back !== closeButton ? says : "");
       if (says) {
@@ -341,10 +336,11 @@ export class RoomList {
     const { state, marks } = this.chat;
     const current = r.id === state.current;
     const away = !current || marks.held === r.id || !userIsWatching();
+    const counts = roomCounts(state, r);
     const has = {
       current,
-      unread: away && !muted(r) ? unread(r) : 0,
-      mentions: away && r.history ? state.mentionsIn(r.id).length : 0,
+      ...counts,
+      ...(!away && { unread: counts.urgent, due: counts.urgent }),
       failed: state.timelines.get(r.id)?.unsent.some((d) => d.state === "failed") ?? false,
       draft: !current && this.#drafted.has(r.id),
       invited: !current && Boolean(r.invited),
@@ -365,13 +361,30 @@ export class RoomList {
     let line = this.#lines.get(r);
     if (!line) {
       const ondragstart = (/** @type {DragEvent} */ e) => e.dataTransfer?.setData(draggedRoom, r.id);
-      line = { says, item: el("li", { onclick: () => state.know(r), ondragstart }, link(r, has)) };
+      const oncontextmenu = (/** @type {MouseEvent} */ e) => this.#openRoomMenu(r, e);
+      line = { says, item: el("li", { onclick: () => state.know(r), ondragstart, oncontextmenu }, roomLink(r, has)) };
       this.#lines.set(r, line);
     } else if (line.says !== says) {
       line.says = says;
-      updateLink(line.item.children[0], link(r, has));
+      updateLink(line.item.children[0], roomLink(r, has));
     }
     return line.item;
+  }
+
+  /** @param {Room} room @param {MouseEvent} e on its line. With Shift, the browser shows its own menu. */
+  #openRoomMenu(room, e) {
+    const link = /** @type {Element} */ (e.currentTarget).querySelector("a");
+    if (!link || room.visitor || room.gone || (e.shiftKey && e.button === 2)) {
+      return;
+    }
+    e.preventDefault();
+    menu(link, [
+      { name: say("Open in a new tab"), icon: "open", run: () => open(link.href, "_blank", "noopener") },
+      "-",
+      { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this.chat, room) },
+      this.moveItem(room, link),
+      ...listItems(this.chat.marks, room),
+    ]);
   }
 
   /**
@@ -394,9 +407,7 @@ export class RoomList {
     );
     const all = (by > 0 ? reachable : reachable.reverse()).filter((r) => !isFinished(this.chat.state, r));
     const at = all.findIndex((r) => r.id === this.chat.state.current);
-    const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find(
-      (r) => !onlyUnread || this.#weight(r) > 0,
-    );
+    const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find((r) => !onlyUnread || this.#isUnread(r));
     if (next) {
       this.chat.open(next.id);
     } else if (onlyUnread) {
@@ -431,55 +442,4 @@ export class RoomList {
     this.box.select();
     this.switcher.offerRecent();
   }
-}
-
-/**
- * updateLink changes a link in place. In a busy room, a new element would lose the focus, or a click that has begun.
- * @param {Element} shown @param {Element} fresh
- */
-function updateLink(shown, fresh) {
-  shown.getAttributeNames().forEach((name) => fresh.hasAttribute(name) || shown.removeAttribute(name));
-  [...fresh.attributes].forEach(({ name, value }) => shown.setAttribute(name, value));
-  const replace = fresh.querySelector(".avatar") ? fill : renew; // a new dot adds its status to the description
-  replace(shown, ...fresh.children);
-}
-
-/**
- * link shows a room with the number of its unread messages, and in red those that are meant for the user.
- * @param {Room} r
- * @param {Record<"unread" | "mentions", number> &
- *   Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
- */
-function link(r, { current, unread: n, mentions, failed, draft, invited, personal, left }) {
-  const partner = onlyPartner(r);
-  const state = r.disabled ? say("Disabled") : (left && say("Has left")) || (invited && personal && say("Invited"));
-  const badge = state || (r.with?.some((p) => p.guest) && say("Guest"));
-  const words = [
-    badge || (invited && say("Invited")),
-    muted(r) && say("muted"),
-    failed && say("not sent"),
-    draft && say("draft"),
-    n > 0 && say("{0} unread", n),
-    mentions > 0 && say("mentions you"),
-  ];
-  const description = words.filter(Boolean).join(", ");
-  const number = Math.max(mentions, r.direct ? n : 0);
-  return el(
-    "a",
-    {
-      href: "#" + r.id,
-      title: r.description,
-      class: ["entry", n + mentions > 0 && "unread", muted(r) && "muted"].filter(Boolean).join(" "),
-      "aria-current": current && "page",
-      "aria-label": r.name,
-      "aria-description": description || null,
-      "data-description": description, // a dot of presence adds its status
-    },
-    partner ? avatar(partner, "small") : roomIcon(r),
-    el("span", { class: "name cut", dir: "auto" }, r.name),
-    badge && el("span", { class: "badge", "data-text": badge }),
-    (failed || draft || muted(r)) && icon(failed ? "alert" : draft ? "edit" : "muted"),
-    invited && !badge && number === 0 && el("span", { class: "invited-dot", title: say("Invited") }),
-    ...counts(n, number),
-  );
 }

@@ -14,6 +14,9 @@ export class RoomOrder {
   #latest = 0; // the highest of those times
   /** @type {Set<string>} the ids in the section of unread direct conversations */
   #waiting = new Set();
+  /** @type {Map<string, number>} the position of each direct conversation among them, when they last moved */
+  #places = new Map();
+  held = false; // the pointer is over the list, so direct conversations keep their places, and new ones come last
 
   /**
    * begin takes the times that the server sends at the start of a connection.
@@ -52,14 +55,20 @@ export class RoomOrder {
     const byName = [...all].sort((a, b) => compare(a.name, b.name));
     const timed = byName.filter((r) => r.direct).map((room) => ({ room, time: this.#timeOf(room) }));
     const direct = timed.sort((a, b) => b.time - a.time).map(({ room }) => room);
-    const waiting = direct.filter((r) => (r.id === current ? this.#waiting.has(r.id) : isUnread(r)));
-    this.#waiting = new Set(waiting.map((r) => r.id));
+    if (this.held) {
+      direct.forEach(({ id }) => this.#places.has(id) || this.#places.set(id, this.#places.size));
+      direct.sort((a, b) => Number(this.#places.get(a.id)) - Number(this.#places.get(b.id)));
+    } else {
+      const waits = (/** @type {Room} */ r) => (r.id === current ? this.#waiting.has(r.id) : isUnread(r));
+      this.#waiting = new Set(direct.filter(waits).map((r) => r.id));
+      this.#places = new Map(direct.map((r, i) => [r.id, i]));
+    }
     const homes = new Map(own.flatMap(({ id, rooms = [] }) => rooms.map((room) => [room, id])));
     const within = (/** @type {Room[]} */ rooms, /** @type {string | undefined} */ section) =>
       rooms.filter((r) => homes.get(r.id) === section && !this.#waiting.has(r.id));
     const others = within(byName, undefined);
     return {
-      waiting,
+      waiting: direct.filter((r) => this.#waiting.has(r.id)),
       favourites: others.filter((r) => r.followed),
       ...Object.fromEntries(own.map(({ id }) => [ownKey(id), within(byName, id)])),
       rooms: others.filter((r) => !r.followed && !r.direct),

@@ -85,7 +85,8 @@ export const written = ({ words, filters }) =>
   [...filters.map(([operator, value]) => operator + ":" + quoted(value)), words].join(" ").trim();
 
 /** @param {Filter} filter */
-const namesRoomByID = ([operator, value]) => operator === "in" && /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/u.test(value);
+const namesRoomByID = ([operator, value]) =>
+  operator === "in" && /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/u.test(value);
 
 /**
  * isUnknownRoom reports whether a filter of a topic feed names a room that the user has lost.
@@ -94,7 +95,13 @@ const namesRoomByID = ([operator, value]) => operator === "in" && /^[\da-f]{8}(?
 export const isUnknownRoom = (filter, state) => namesRoomByID(filter) && !state.rooms.get(filter[1])?.may_enter;
 
 /** @returns {Record<string, string>} by operator */
-const filterNames = () => ({ from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") });
+const filterNames = () => ({
+  from: say("From"),
+  in: say("In"),
+  after: say("After"),
+  before: say("Before"),
+  on: say("Day"),
+});
 
 /** @returns {Record<string, string>} the names of filters that are only on or off */
 const switchNames = () => ({ "has,file": say("With a file"), "is,important": say("High importance") });
@@ -102,7 +109,9 @@ const switchNames = () => ({ "has,file": say("With a file"), "is,important": say
 /** @param {Filter} filter @param {import("../shell/state.js").State} state @returns it in the user's language */
 function shownFilter(filter, state) {
   const [operator, value] = filter;
-  const room = isUnknownRoom(filter, state) ? say("Unknown room") : namesRoomByID(filter) && state.rooms.get(value)?.name;
+  const room = isUnknownRoom(filter, state)
+    ? say("Unknown room")
+    : namesRoomByID(filter) && state.rooms.get(value)?.name;
   return switchNames()[String(filter).toLowerCase()] ?? (filterNames()[operator] ?? operator) + ": " + (room || value);
 }
 

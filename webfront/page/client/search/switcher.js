@@ -1,5 +1,5 @@
-// The search box above the rooms. What is typed there finds rooms and people by name, and Enter takes the line that is chosen.
-// Before anything is typed, it offers the rooms that the user has opened last.
+// The search box above the rooms. What is typed there finds rooms, people, topic feeds and views by name, and Enter
+// takes the line that is chosen. Before anything is typed, it offers the rooms that the user has opened last.
 
 import { markedName } from "../people/partners.js";
 import { personMatcher } from "../people/person.js";
@@ -7,6 +7,7 @@ import { ask } from "../server/api.js";
 import { isInputMethodKey } from "../base/keyboard.js";
 import { conversationWith } from "../people/direct.js";
 import { el, renew } from "../base/dom.js";
+import { icon } from "../base/icons.js";
 import { KeyboardLayout, matcher, Rank } from "./match.js";
 import { avatar } from "../people/presence.js";
 import { searchEntry } from "./search.js";
@@ -14,11 +15,15 @@ import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../server/api.js").Person} Person */
 
-/** @typedef {{room: Room, person?: undefined} | {person: Person, room?: undefined}} Match */
+/** @typedef {{room?: Room, person?: Person}} Match has neither for a topic feed or a view */
 
 const pause = 200; // milliseconds after the last letter
 const most = 30; // lines
 const mostRecent = 10; // rooms that this device remembers
+
+/** @param {import("../rooms/inboxes.js").Place} place */
+const placeLine = ({ href, name, sign }) =>
+  el("li", {}, el("a", { class: "entry", href }, icon(sign), el("bdi", { class: "name cut" }, name)));
 
 export class Switcher {
   /** @type {{rooms: Room[], people: Person[], text: string}} what the server has found, and for which text */
@@ -122,10 +127,12 @@ export class Switcher {
     };
     const roomMatch = (/** @type {Room} */ room) => ({ room, fit: roomFit(room), line: () => this.item(room) });
     // The name of a group begins with that of a person, who comes first.
+    /** @type {(Match & {fit: number, line: () => HTMLElement})[]} */
     const all = [
       ...rooms.filter((r) => !isGroup(r)).map(roomMatch),
       ...people.map((person) => ({ person, fit: personFit(person), line: () => this.#person(person) })),
       ...rooms.filter(isGroup).map(roomMatch),
+      ...this.chat.list.places.map((place) => ({ fit: fit(place.name), line: () => placeLine(place) })),
     ];
     const best = all.filter((m) => m.fit < Rank.none).sort((a, b) => a.fit - b.fit);
     this.#best = best[0];
@@ -230,11 +237,11 @@ export class Switcher {
     const outcome = await this.chat.openWhenFound(name, async (cancelled) => {
       const answered = await this.#look();
       const best = this.#best;
-      if (!best || cancelled.aborted) {
+      if (cancelled.aborted) {
         return null;
       }
-      const room = best.room ?? (await conversationWith([best.person.address]));
-      return { room: { ...room }, confirmed: answered && idOf(best) === idOf(shown) };
+      const room = best?.person ? await conversationWith([best.person.address]) : best?.room;
+      return room ? { room: { ...room }, confirmed: answered && idOf(best) === idOf(shown) } : null;
     });
     if (outcome === "opened") {
       this.#clear();

@@ -29,7 +29,8 @@ export const parseWords = (text) =>
   split(text).entries.map((entry) => (entry.match(phrase)?.[0] === entry ? entry.slice(1, -1) : entry));
 
 /** @param {string[]} words @returns a text from which parseWords gets them again */
-export const formatWords = (words) => words.map((word) => (split(word).entries[0] === word ? word : `"${word}"`)).join(", ");
+export const formatWords = (words) =>
+  words.map((word) => (split(word).entries[0] === word ? word : `"${word}"`)).join(", ");
 
 /** @param {string} entry @returns whether it has quotes, a filter, an operator, or a bracket that it does not close */
 const usesSyntax = (entry) => /["“„«():]|\b(?:AND|NOT)\b/u.test(entry.replace(/\([^()"]*\)/gu, ""));

@@ -56,7 +56,7 @@ export class Frame {
   /**
    * @param {import("./state.js").State} state
    * @param {import("../signin/signin.js").Offer} offer
-   * @param {{box: HTMLElement, inboxes: HTMLElement, view: HTMLElement}} list of rooms
+   * @param {import("../rooms/roomlist.js").RoomList} list
    * @param {import("../messages/conversation.js").Conversation} conversation
    * @param {AbortSignal} signal ends its listeners on the window
    * @param {() => void} signOut
@@ -76,12 +76,13 @@ export class Frame {
     this.namePrompt = button(say("Enter your name"), () => editProfile(state), { class: "entry" });
     this.namePrompt.prepend(icon("user"));
     this.namePrompt.hidden = !me.nameless;
+    const note = me.archived ? say("Conversations are archived.") : me.address;
     const account = el(
       "div",
       { class: "entry account" },
       avatar(me),
-      el("span", { class: "grow" }, this.ownName, el("small", { class: "cut" }, me.address)),
-      menuButton("up", say("Account"), items),
+      el("span", { class: "grow" }, this.ownName, el("small", { class: "cut" }, note)),
+      menuButton("up", say("Account"), items, { title: me.address }),
     );
     const side = el(
       "nav",
@@ -94,12 +95,15 @@ export class Frame {
         this.tools,
       ),
       el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
-      list.inboxes,
+      list.inboxes.view,
+      list.hints.above.view,
       list.view,
+      list.hints.below.view,
       this.foot,
+      account,
     );
-    const archived = me.archived && el("p", { class: "archived" }, icon("archive"), say("Conversations are archived."));
-    fill(this.foot, this.namePrompt, otherPools(offer.other_pools), archived, account);
+    this.tools.append(...list.links);
+    fill(this.foot, this.namePrompt, otherPools(offer.other_pools));
     this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
     signal.addEventListener("abort", () => this.shown?.close?.());
     signal.addEventListener("abort", () => markTab(0));

@@ -2,14 +2,16 @@
 
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
-import { empty, iconButton, toast } from "../base/parts.js";
+import { empty, iconButton, menu, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
-import { count as countBadge, ListSection } from "../rooms/listsection.js";
+import { topicFeedCounts } from "../reading/summary.js";
+import { countBadge, ListSection } from "../rooms/listsection.js";
 import { topicFeedAddress, topicFeedName } from "./naming.js";
 
 /** @typedef {import("../server/api.js").TopicFeed} TopicFeed */
 
-const halfLine = 8; // letters that fit beside a count, where two topic feeds share a line
+/** @param {(module: typeof import("./topicfeedforms.js")) => unknown} use */
+const withForms = (use) => import("./topicfeedforms.js").then(use, () => toast(say("The server cannot be reached.")));
 
 /** @param {number} n */
 const countText = (n) => (n > 0 ? say("New matches: {0}", n > 99 ? "99+" : n) : "");
@@ -26,13 +28,15 @@ export class TopicFeeds {
   view = this.#section.view;
   /** @type {Map<string, HTMLLIElement>} a line outlasts its count, and so keeps the focus */
   #lines = new Map();
+  /** @type {import("../reading/unreadhints.js").UnreadLine[]} */
+  unreadLines = [];
 
   /** @param {import("../shell/chat.js").Chat} chat */
   constructor(chat) {
     this.chat = chat;
     const { header, items } = this.#section;
     header.append(iconButton("plus", say("New topic feed"), () => this.create("")));
-    this.#section.collapseOnClick(chat.state, () => this.show());
+    this.#section.collapseOnClick(chat.state, () => chat.list.show());
     items.className = "";
     this.view.className = "topic-feeds";
   }
@@ -42,6 +46,11 @@ export class TopicFeeds {
     return this.chat.state.me.topic_feeds ?? [];
   }
 
+  /** listed leaves out High importance, which has its own place where nothing scrolls. */
+  get listed() {
+    return this.all.filter((feed) => feed.id !== "important");
+  }
+
   /** @param {string | undefined} id */
   find(id) {
     return this.all.find((feed) => feed.id === id);
@@ -49,10 +58,7 @@ export class TopicFeeds {
 
   /** @param {string} query of a search, for which the user is asked a name */
   create(query) {
-    import("./topicfeedforms.js").then(
-      ({ createTopicFeed }) => createTopicFeed(this.chat, query),
-      () => toast(say("The server cannot be reached.")),
-    );
+    withForms((forms) => forms.createTopicFeed(this.chat, query));
   }
 
   /** @param {import("../server/api.js").Told} t is any event of the stream */
@@ -66,34 +72,35 @@ export class TopicFeeds {
     }
   }
 
-  /** @param {TopicFeed} feed */
-  #count(feed) {
-    return feed.id === this.watched ? 0 : (this.counts[feed.id] ?? 0);
-  }
-
   show() {
-    const collapsed = this.#section.isCollapsed(this.chat.state);
-    const total = collapsed ? this.all.reduce((sum, feed) => sum + this.#count(feed), 0) : 0;
+    const { state } = this.chat;
+    const collapsed = this.#section.isCollapsed(state);
     this.view.hidden = this.all.length === 0;
-    this.#section.showToggle(collapsed, { unread: total, due: total, mentions: 0 });
-    // "High importance" needs a whole line, so it comes first and leaves no gap between two columns.
-    const feeds = [...this.all].sort((a, b) => Number(b.id === "important") - Number(a.id === "important"));
-    this.#lines = new Map(feeds.map((feed) => [feed.id, this.#line(feed)]));
+    this.#section.showToggle(collapsed, topicFeedCounts(state, ...(collapsed ? this.listed.map(({ id }) => id) : [])));
+    this.#lines = new Map(this.listed.map((feed) => [feed.id, this.#line(feed)]));
     renew(this.#section.items, ...(collapsed ? [] : this.#lines.values()));
+    this.unreadLines = [...this.#lines].flatMap(([id, line]) => {
+      const { unread, due } = topicFeedCounts(state, id);
+      return unread > 0 ? { line: collapsed ? this.#section.header : line, number: due } : [];
+    });
   }
 
   /** @param {TopicFeed} feed */
   #line(feed) {
-    const [href, name, count] = [topicFeedAddress(feed.id), topicFeedName(feed), this.#count(feed)];
-    const line = this.#lines.get(feed.id) ?? el("li", {}, el("a", { class: "entry", href }));
+    const [href, name] = [topicFeedAddress(feed.id), topicFeedName(feed)];
+    const counts = topicFeedCounts(this.chat.state, feed.id);
+    const oncontextmenu = (/** @type {Event} */ e) => {
+      e.preventDefault();
+      withForms((forms) => menu(link, forms.topicFeedItems(this.chat, feed.id)));
+    };
+    const line = this.#lines.get(feed.id) ?? el("li", { oncontextmenu }, el("a", { class: "entry", href }));
+    /** @type {Element} */
     const link = line.children[0];
-    line.classList.toggle("long-name", name.length > halfLine);
-    link.classList.toggle("unread", count > 0);
+    link.classList.toggle("unread", counts.unread > 0);
     link.setAttribute("title", name);
-    link.setAttribute("aria-description", countText(count));
+    link.setAttribute("aria-description", countText(counts.unread));
     link.ariaCurrent = href === location.hash ? "page" : null;
-    const sign = icon(feed.id === "important" ? "alert" : "feed");
-    renew(link, sign, el("bdi", { class: "name cut" }, name), countBadge(count));
+    renew(link, icon("feed"), el("bdi", { class: "name cut" }, name), countBadge(counts));
     return line;
   }
 

@@ -1,0 +1,58 @@
+// The entries of the side bar that never scroll, so that a sign of everything urgent is always in view.
+
+import { el, renew } from "../base/dom.js";
+import { icon } from "../base/icons.js";
+import { say } from "../languages/words.js";
+import { topicFeedAddress } from "../topicfeeds/naming.js";
+import { countBadge } from "./listsection.js";
+
+/**
+ * @typedef {{href: string, name: string, sign: import("../base/icons.js").Icon}} Place a view of the main area
+ * @typedef {Place & {key: "allUnread" | "mentions" | "important" | "threads" | "saved", short: string}} Inbox
+ */
+
+/** @param {Inbox} inbox */
+function tile({ href, name, short, sign }) {
+  // Somebody who controls the page by voice says the word on the screen.
+  const label = name.toLowerCase().includes(short.toLowerCase()) ? name : `${short}: ${name}`;
+  const caption = el("span", { class: "caption cut", "data-text": short }, el("span", { class: "unseen" }, name));
+  return el("a", { class: "entry", href, title: name, "aria-label": label }, icon(sign), caption);
+}
+
+export class Inboxes {
+  /** @type {Inbox[]} */
+  places = [
+    { key: "allUnread", href: "#/unread", sign: "unread", name: say("All unread"), short: say("Unread") },
+    { key: "mentions", href: "#/mentions", sign: "at", name: say("Mentions"), short: say("Mentions") },
+    {
+      key: "important",
+      href: topicFeedAddress("important"),
+      sign: "alert",
+      name: say("High importance"),
+      short: say("Important"),
+    },
+    { key: "threads", href: "#/threads", sign: "chat", name: say("Threads"), short: say("Threads") },
+    { key: "saved", href: "#/saved", sign: "bookmark", name: say("Saved messages"), short: say("Saved") },
+  ];
+  #tiles = this.places.map(tile);
+  view = el("div", { class: "inboxes" }, ...this.#tiles);
+
+  /**
+   * @param {ReturnType<typeof import("../reading/summary.js").summarize>} summary
+   * @param {boolean} hasTopicFeeds false until the pool's upgrade is finished
+   */
+  show(summary, hasTopicFeeds) {
+    this.places.forEach(({ key, href }, i) => {
+      const [link, counts] = [this.#tiles[i], summary[key]];
+      const words = [counts.unread > 0 && say("{0} unread", counts.unread)];
+      if (key === "allUnread" && counts.urgent > 0) {
+        words.push(say("{0} urgent", counts.urgent));
+      }
+      link.hidden = key === "important" && !hasTopicFeeds;
+      link.ariaCurrent = href === location.hash ? "page" : null;
+      link.classList.toggle("unread", counts.unread > 0);
+      link.setAttribute("aria-description", words.filter(Boolean).join(", "));
+      renew(link, link.children[0], link.children[1], countBadge(counts));
+    });
+  }
+}
