@@ -171,7 +171,7 @@ func TestCorrections(t *testing.T) {
 		}`)
 	bob.account("Notifications")
 	bob.click(showNotifications)
-	bob.enter(`//input[@id=//label[.="My words"]/@for]`, "tug"+enterKey)
+	bob.enter(`//textarea[@id=//label[.="My words"]/@for]`, "tug"+enterKey)
 	bob.lacks(`//dialog`)
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)
 	alice.enter(box, "\uE009a\uE009x a tug"+enterKey)

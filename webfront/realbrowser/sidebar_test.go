@@ -119,7 +119,7 @@ func TestSideBarSections(t *testing.T) {
 	d.write(t, 3, "in a favourite")
 	d.write(t, 2, "one")
 	d.write(t, 2, "@alice two")
-	b.find(d.link(2) + `[*[@class="count quiet"]/@data-count="2"][*[@class="count"]/@data-count="1"]`)
+	b.find(d.link(2) + `[@aria-description="2 unread, mentions you"][count(*[@data-count])=1]/*[@data-count="1"]`)
 	if got := b.focused(); got != "link Credit 03" {
 		t.Errorf("after new messages, the focus is on the %s", got)
 	}

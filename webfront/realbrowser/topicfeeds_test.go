@@ -23,7 +23,7 @@ func topicFeedLink(name string, count int) string {
 	if count > 99 {
 		shown = "99+"
 	}
-	return fmt.Sprintf(`//nav//ul[@aria-label="Topic feeds"]//a[.=%q][span/@data-count=%q]`, name, shown)
+	return fmt.Sprintf(`//nav//a[starts-with(@href, "#/topicfeed/")][.=%q][span/@data-count=%q]`, name, shown)
 }
 
 // topicMatch is the XPath of a match in the open topic feed.

@@ -140,6 +140,7 @@ export const addIns = resource(
         label: "Trusted",
         help:
           "The page learns the room, the user and the theme, and can add text to the user's draft. " +
+          "It can open ordinary tabs, write to the clipboard and ask for confirmation. " +
           "An address with another scheme, host or port turns this off.",
       },
     },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { AddInBridge } from "../client/rooms/addinbridge.js";
+import { AddInBridge, framePermissions } from "../client/rooms/addinbridge.js";
 import { additionTo, slashWord } from "../client/writing/drafttext.js";
 
 const origin = "https://prices.test";
@@ -64,4 +64,13 @@ test("a /word is told from paths and other texts", () => {
   for (const text of ["/etc/hosts", "/tmp/ is full", "/index.html", "// note", "/ 2", "/24", "a /b", "`/me`"]) {
     assert.equal(slashWord(text), undefined, text);
   }
+});
+
+test("only a trusted add-in of another origin gets more permissions, and none may navigate the window", () => {
+  const own = "https://chat.test";
+  const words = (...args) => Object.values(framePermissions(...args)).join(" ");
+  assert.match(words(origin, own, true), /escape-sandbox allow-modals clipboard-write/u);
+  assert.doesNotMatch(words(origin, own, true), /top-navigation|clipboard-read/u);
+  assert.doesNotMatch(words(origin, own, false), /top-navigation|escape|modals|clipboard/u);
+  assert.doesNotMatch(words(own, own, true), /top-navigation|escape|modals|clipboard|same-origin/u);
 });

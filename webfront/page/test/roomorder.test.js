@@ -40,3 +40,28 @@ test("own sections keep their order, take favourites, and give up unread direct 
   assert.deepEqual(list(false), ["", "", "bonds,fx", "Ann", "", "lunch", ""]);
   assert.deepEqual(list(true), ["Ann", "", "bonds,fx", "", "", "lunch", ""]);
 });
+
+test("numbers in names are in their order", () => {
+  const all = ["Desk 10", "desk 9", "Desk 2"].map((name) => room({ id: name, name }));
+  const { rooms } = new RoomOrder().arrange(all, null, () => false);
+  assert.equal(rooms.map((r) => r.name).join(), "Desk 2,desk 9,Desk 10");
+});
+
+test("direct conversations keep their places while the pointer is over the list", () => {
+  const direct = (name) => room({ id: name, name, direct: true, last: 1, read: 1 });
+  const all = [direct("Ann"), direct("Ben"), direct("Cy")];
+  const order = new RoomOrder();
+  const list = () => {
+    const { waiting, direct: others } = order.arrange(all, null, (r) => r.last_new > r.read);
+    return [waiting, others].map((rooms) => rooms.map((r) => r.name).join(" "));
+  };
+  all[1].last_new++;
+  assert.deepEqual(list(), ["Ben", "Cy Ann"]);
+  order.held = true;
+  all[0].last_new++;
+  all[1].read++;
+  all.push({ ...direct("Di"), read: 0 });
+  assert.deepEqual(list(), ["Ben", "Cy Ann Di"]);
+  order.held = false;
+  assert.deepEqual(list(), ["Di Ann", "Cy Ben"]);
+});

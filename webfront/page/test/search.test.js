@@ -137,6 +137,8 @@ test("revised hits get their new text, and go if they are deleted, removed or un
 
 test("a query shows no id of a room, but keeps an id among its words", () => {
   const id = "0aa0a000-0000-4000-8000-000000000001";
-  assert.equal(shownQuery(`in:${id} in:Rates ${id}`, { rooms: new Map() }), `in:"Unknown room" in:Rates ${id}`);
-  assert.equal(shownQuery("in:" + id, { rooms: new Map([[id, { name: "Deal" }]]) }), "in:Deal");
+  const none = { rooms: new Map() };
+  assert.equal(shownQuery(`in:${id} in:Rates ${id}`, none), `${id} · In: Unknown room · In: Rates`);
+  assert.equal(shownQuery("in:" + id, { rooms: new Map([[id, { name: "Deal", may_enter: true }]]) }), "In: Deal");
+  assert.equal(shownQuery("is:important", none), "High importance");
 });

@@ -303,7 +303,6 @@ export const words = {
   "The beginning": "البداية",
   "That day has no messages.": "لا توجد رسائل في ذلك اليوم.",
   "Saved messages": "الرسائل المحفوظة",
-  "Saved": "المحفوظة",
   "Save for later": "حفظ لوقت لاحق",
   "Saved for later": "محفوظة لوقت لاحق",
   "Remove from saved": "إزالة من المحفوظات",

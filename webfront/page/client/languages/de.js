@@ -303,7 +303,6 @@ export const words = {
   "The beginning": "Zum Anfang",
   "That day has no messages.": "An diesem Tag gibt es keine Nachrichten.",
   "Saved messages": "Gemerkte Nachrichten",
-  "Saved": "Gemerkt",
   "Save for later": "Für später merken",
   "Saved for later": "Für später gemerkt",
   "Remove from saved": "Nicht mehr merken",

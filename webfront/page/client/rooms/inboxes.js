@@ -8,14 +8,19 @@ import { countBadge } from "./listsection.js";
 
 /**
  * @typedef {{href: string, name: string, sign: import("../base/icons.js").Icon}} Place a view of the main area
- * @typedef {Place & {key: "allUnread" | "mentions" | "important" | "threads" | "saved", short: string}} Inbox
+ * @typedef {Place & {key: "allUnread" | "mentions" | "important" | "threads" | "saved", short?: string}} Inbox
+ *   short: the caption of its tile; without one it is an icon in the header
  */
 
-/** @param {Inbox} inbox */
-function tile({ href, name, short, sign }) {
+/** @param {Place} place */
+export const iconLink = ({ href, name, sign }) =>
+  el("a", { class: "button icon", href, title: name }, icon(sign), el("span", { class: "unseen" }, name));
+
+/** @param {Place} place @param {string} short */
+function tile({ href, name, sign }, short) {
   // Somebody who controls the page by voice says the word on the screen.
   const label = name.toLowerCase().includes(short.toLowerCase()) ? name : `${short}: ${name}`;
-  const caption = el("span", { class: "caption cut", "data-text": short }, el("span", { class: "unseen" }, name));
+  const caption = el("span", { class: "caption", "data-text": short }, el("span", { class: "unseen" }, name));
   return el("a", { class: "entry", href, title: name, "aria-label": label }, icon(sign), caption);
 }
 
@@ -32,10 +37,11 @@ export class Inboxes {
       short: say("Important"),
     },
     { key: "threads", href: "#/threads", sign: "chat", name: say("Threads"), short: say("Threads") },
-    { key: "saved", href: "#/saved", sign: "bookmark", name: say("Saved messages"), short: say("Saved") },
+    { key: "saved", href: "#/saved", sign: "bookmark", name: say("Saved messages") },
   ];
-  #tiles = this.places.map(tile);
-  view = el("div", { class: "inboxes" }, ...this.#tiles);
+  #links = this.places.map((place) => (place.short ? tile(place, place.short) : iconLink(place)));
+  icons = this.#links.filter((_, i) => !this.places[i].short);
+  view = el("div", { class: "inboxes" }, ...this.#links.filter((link) => !this.icons.includes(link)));
 
   /**
    * @param {ReturnType<typeof import("../reading/summary.js").summarize>} summary
@@ -43,7 +49,7 @@ export class Inboxes {
    */
   show(summary, hasTopicFeeds) {
     this.places.forEach(({ key, href }, i) => {
-      const [link, counts] = [this.#tiles[i], summary[key]];
+      const [link, counts] = [this.#links[i], summary[key]];
       const words = [counts.unread > 0 && say("{0} unread", counts.unread)];
       if (key === "allUnread" && counts.urgent > 0) {
         words.push(say("{0} urgent", counts.urgent));

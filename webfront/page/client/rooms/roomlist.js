@@ -4,7 +4,7 @@ import { compactItem } from "../account/account.js";
 import { ask } from "../server/api.js";
 import { el, renew } from "../base/dom.js";
 import { icon } from "../base/icons.js";
-import { Inboxes } from "./inboxes.js";
+import { iconLink, Inboxes } from "./inboxes.js";
 import { draggedRoom, ListSection } from "./listsection.js";
 import { afterPaint } from "../base/paint.js";
 import { allHaveLeft, onlyPartner } from "../people/partners.js";
@@ -35,10 +35,6 @@ const firstMessagesWithin = 500; // milliseconds that a long list waits for the 
 const action = (sign, name, onclick) =>
   el("button", { type: "button", class: "entry", onclick }, icon(sign), el("span", { class: "name cut" }, name));
 
-/** @param {import("./inboxes.js").Place} place */
-const iconLink = ({ href, name, sign }) =>
-  el("a", { class: "button icon", href, title: name }, icon(sign), el("span", { class: "unseen" }, name));
-
 /** @param {(module: typeof import("./ownsections.js")) => unknown} use */
 const withOwnSections = (use) =>
   import("./ownsections.js").then(use, () => toast(say("The server cannot be reached.")));
@@ -60,7 +56,7 @@ export class RoomList {
   #parts = new Map();
   order = new RoomOrder();
   inboxes = new Inboxes();
-  /** @type {import("./inboxes.js").Place[]} in the header; a guest has none */
+  /** @type {import("./inboxes.js").Place[]} beside the search; a guest has none */
   #catalogues = [];
 
   /** @param {import("../shell/chat.js").Chat} chat */

@@ -95,6 +95,7 @@ export class Frame {
         this.tools,
       ),
       el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
+      el("div", { class: "catalogues" }, ...list.links),
       list.inboxes.view,
       list.hints.above.view,
       list.view,
@@ -102,7 +103,7 @@ export class Frame {
       this.foot,
       account,
     );
-    this.tools.append(...list.links);
+    this.tools.append(...list.inboxes.icons);
     fill(this.foot, this.namePrompt, otherPools(offer.other_pools));
     this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
     signal.addEventListener("abort", () => this.shown?.close?.());
