@@ -56,8 +56,8 @@ func TestCalmSideBar(t *testing.T) {
 	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
-	d := newTradingDesk(t, p, 60)
-	for _, name := range []string{"Dollar", "Euro"} {
+	d := newTradingDesk(t, p, 30)
+	for _, name := range []string{"dollar", "euro"} {
 		d.alice("PUT", "/me/topic-feeds/"+name, map[string]string{"name": name, "query": name}, &struct{}{})
 	}
 	s := calmScene{d.watch(t, p), d}
@@ -81,7 +81,7 @@ func (s calmScene) wantRoomsInView(least int) {
 	s.find(`//nav[count(.//a[.//*[@data-of]][*[@class="count"]]) = 2]//*[@class="offer"]`)
 	s.waitUntilTrue(`const list = document.querySelector(".roomlist");
 		list.scrollTop = 0;
-		return list.querySelectorAll("a").length > 60`)
+		return list.querySelectorAll("a").length > 30`)
 	rooms := s.countInView(".roomlist", ".rooms a:not(:has(.initials))")
 	s.t.Logf("%d rooms are in view", rooms)
 	if rooms < least {
@@ -118,7 +118,7 @@ func (s calmScene) keepsLinesUnderThePointer() {
 }
 
 func (s calmScene) showsUrgentSignsAndCoversNothing() {
-	s.desk.write(s.t, 40, "@alice your price?")
+	s.desk.write(s.t, 28, "@alice your price?")
 	s.find(`//nav//a[@href="#/mentions"]/*[@class="count"][@data-count="1"]`)
 	s.find(`//nav//button[.="Unread below"][not(@hidden)]`)
 	var faults []string
@@ -163,7 +163,7 @@ func (s calmScene) takesPastedLists() {
 	s.answer("Save")
 	s.find(messages + `//article/p[count(mark) = 2][mark[1]="Deutsche Bank"][mark[2]="Globex"]`)
 
-	s.request("PATCH", "/me/topic-feeds/Euro", map[string]any{"query": "Globex, sell"})
+	s.request("PATCH", "/me/topic-feeds/euro", map[string]any{"query": "Globex, sell"})
 	for _, step := range []struct{ typed, want string }{
 		{"", "Globex, sell"}, // a stored query keeps its meaning
 		{"\nDeutsche Bank", `Globex OR sell OR "Deutsche Bank"`},
