@@ -55,7 +55,8 @@ export class RoomOrder {
     const byName = [...all].sort((a, b) => compare(a.name, b.name));
     const timed = byName.filter((r) => r.direct).map((room) => ({ room, time: this.#timeOf(room) }));
     const direct = timed.sort((a, b) => b.time - a.time).map(({ room }) => room);
-    if (this.held) {
+    // The pointer may be there before the first rooms are.
+    if (this.held && this.#places.size > 0) {
       direct.forEach(({ id }) => this.#places.has(id) || this.#places.set(id, this.#places.size));
       direct.sort((a, b) => Number(this.#places.get(a.id)) - Number(this.#places.get(b.id)));
     } else {
