@@ -177,6 +177,14 @@ func TestAManagerIsWarnedBeforeAGuestGetsTheHistory(t *testing.T) {
 	f.must(as("cat"), add)
 }
 
+func TestNotesAreOnlyForStaffAndOutsideGuestCategories(t *testing.T) {
+	f := newFirm(t)
+	f.refusedSaying(asGuest(gina), &OpenDirect{Notes: true}, "guests have no notes")
+	if notes := f.must(as("cat"), &OpenDirect{Notes: true}).Result.Room; f.s.IsGuestRoom(notes) {
+		t.Error("notes are in the guest category, whose name comes first")
+	}
+}
+
 func TestConversationsOfGuestsNeedASharedRoom(t *testing.T) {
 	f := newFirm(t)
 	with := func(people ...event.Principal) *OpenDirect { return &OpenDirect{With: people} }

@@ -90,7 +90,11 @@ func (c *call) botRooms() error {
 
 // botOpenDirect answers with the direct conversation of the account and some people.
 func (c *call) botOpenDirect() error {
-	id, err := c.findOrCreateDirect()
+	var in directPeople
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	id, err := c.findOrCreateDirect(in.With, false)
 	if err != nil {
 		return err
 	}

@@ -8,8 +8,16 @@ import (
 )
 
 // openDirect answers with the direct conversation of the user and some others, and puts it into the user's list.
+// With notes, it is the conversation of the user alone.
 func (c *call) openDirect() error {
-	id, err := c.findOrCreateDirect()
+	var in struct {
+		directPeople
+		Notes bool `json:"notes"`
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	id, err := c.findOrCreateDirect(in.With, in.Notes)
 	if err != nil {
 		return err
 	}
@@ -21,17 +29,13 @@ type directPeople struct {
 	With []string `json:"with"` // addresses
 }
 
-// findOrCreateDirect returns the direct conversation with the people in the body.
-func (c *call) findOrCreateDirect() (event.RoomID, error) {
-	var in directPeople
-	if err := answer.Read(c.r, &in); err != nil {
-		return "", err
-	}
-	with, err := c.accounts(in.With)
+// findOrCreateDirect returns the direct conversation with some people, or the user's notes.
+func (c *call) findOrCreateDirect(addresses []string, notes bool) (event.RoomID, error) {
+	with, err := c.accounts(addresses)
 	if err != nil {
 		return "", err
 	}
-	out, err := c.do(&chat.OpenDirect{With: with}, event.CommandID{})
+	out, err := c.do(&chat.OpenDirect{With: with, Notes: notes}, event.CommandID{})
 	if err == nil {
 		err = c.mark(&chat.ChangeMark{Room: out.Result.Room, Change: chat.MarkJoin})
 	}

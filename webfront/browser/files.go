@@ -132,8 +132,9 @@ func (c *call) upload() error {
 		Width: done.Kind.Width, Height: done.Kind.Height}})
 }
 
-// download sends a file. A picture in the conversation (show) may be a small version, unless show=whole. With check=1 the answer only
-// says whether the file can be had.
+// download sends a file. A picture in the conversation (show) may be a small version, unless show=whole. With
+// show=viewer, the browser may show audio, video, text and PDF. With check=1 the answer only says whether the file can
+// be had.
 func (c *call) download() error {
 	f, ok, err := c.file(event.FileID(strings.ToLower(c.r.PathValue("file"))))
 	if err != nil {
@@ -176,7 +177,7 @@ func (c *call) download() error {
 	}
 	if picture {
 		showPicture(h, f.Type, string(f.ID))
-	} else {
+	} else if q.Get("show") != "viewer" || !describeForViewer(h, f.Type, name, content) {
 		h.Set("Content-Type", "application/octet-stream")
 		h.Set("Content-Disposition", disposition("attachment", name))
 	}

@@ -130,6 +130,24 @@ func TestBrowse(t *testing.T) {
 	}
 }
 
+func TestNotesToOneself(t *testing.T) {
+	h := newHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	alice.ask("POST", "/direct", body{"notes": true}, nil, 403)
+	g, _ := h.State().CategoryByName("General")
+	g.Info.Direct = true
+	h.Must(t, root, &chat.ChangeCategory{ID: g.ID, Info: g.Info})
+	alice.ask("POST", "/direct", body{"notes": true, "with": []string{"bob"}}, nil, 400)
+	var notes, again Room
+	alice.ask("POST", "/direct", body{"notes": true}, &notes, 200)
+	alice.ask("POST", "/direct", body{"notes": true}, &again, 200)
+	if !notes.Notes || notes.Name != "Alice" || len(notes.With) != 1 || again.ID != notes.ID {
+		t.Errorf("the notes are %+v, and then %+v", notes, again)
+	}
+	alice.says(notes.ID, "ask @bob")
+	bob.ask("GET", "/rooms/"+string(notes.ID)+"/history", nil, nil, 404)
+}
+
 func TestDirect(t *testing.T) {
 	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")

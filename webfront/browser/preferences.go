@@ -7,6 +7,7 @@ import (
 	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // setPreferences changes those that the request has.
@@ -28,6 +29,9 @@ func (c *call) setPreferences() error {
 		Compact  *bool  `json:"compact"`
 		Collapse string `json:"collapse"` // the id of a section
 		Expand   string `json:"expand"`
+
+		Remind   *view.Reminder `json:"remind"`
+		Unremind *SavedMessage  `json:"unremind"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
@@ -63,14 +67,36 @@ func (c *call) setPreferences() error {
 		prefer(cmd, "do_not_disturb_until", &cmd.To.DoNotDisturbUntil, &until)
 	}
 	switch {
-	case in.Save != nil && in.Unsave != nil:
-		return chat.Refuse(chat.CodeInvalid, "send save and unsave in separate requests")
+	case countTrue(in.Save != nil, in.Unsave != nil, in.Remind != nil, in.Unremind != nil) > 1:
+		return chat.Refuse(chat.CodeInvalid, "send save, unsave, remind and unremind in separate requests")
+	case in.Remind != nil:
+		prefer(cmd, "remind", &cmd.To.Reminders, &[]event.Reminder{storedReminder(in.Remind)})
+	case in.Unremind != nil:
+		prefer(cmd, "unremind", &cmd.To.Saved, &[]event.SavedMessage{event.SavedMessage(*in.Unremind)})
 	case in.Save != nil:
 		prefer(cmd, "save", &cmd.To.Saved, &[]event.SavedMessage{event.SavedMessage(*in.Save)})
 	case in.Unsave != nil:
 		prefer(cmd, "unsave", &cmd.To.Saved, &[]event.SavedMessage{event.SavedMessage(*in.Unsave)})
 	}
 	return c.changeMe(cmd)
+}
+
+func countTrue(conditions ...bool) (n int) {
+	for _, condition := range conditions {
+		if condition {
+			n++
+		}
+	}
+	return n
+}
+
+// storedReminder gives the time 0, which the rules refuse, to a reminder whose year no event.Time can hold.
+func storedReminder(r *view.Reminder) event.Reminder {
+	stored := event.Reminder{Room: r.Room, Message: r.Message}
+	if at := event.Time(r.At.UnixNano()); at.UTC().Equal(r.At) {
+		stored.At = at
+	}
+	return stored
 }
 
 // endOfDoNotDisturb parses a time as in RFC 3339. It returns 0 for the empty text.

@@ -27,6 +27,7 @@ var pageTypes = []struct {
 	{reflect.TypeFor[view.Profile](), "Profile"},
 	{reflect.TypeFor[view.TopicFeed](), "TopicFeed"}, {reflect.TypeFor[view.Section](), "Section"},
 	{reflect.TypeFor[QuietHours](), "QuietHours"}, {reflect.TypeFor[SavedMessage](), "SavedMessage"},
+	{reflect.TypeFor[view.Reminder](), "Reminder"},
 }
 
 // TestTypes compares the types in the page's scripts with the objects that the server sends.

@@ -53,9 +53,11 @@ func init() {
 		{"topic-feed", 10, webClient, quick, saveTopicFeed},
 		{"report", 2, webClient, quick, withMessage(reportMessage)},
 		{"preferences", 2, webClient, quick, withMessage(setPreferences)},
+		{"reminder", 3, webClient, quick, withMessage(setReminder)},
 		{"profile", 2, webClient, quick, changeProfile},
 		{"sign-out", 2, webClient, quick, signOut},
 		{"direct", 10, manager, quick, writeDirectly},
+		{"note", 4, manager, quick, writeNote},
 		{"own-room", 2, manager, quick, createOwnRoom},
 		{"manage-room", 4, manager, quick, manageRoom},
 

@@ -6,6 +6,7 @@ import (
 	"image/png"
 	"net/url"
 	"strings"
+	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -154,6 +155,14 @@ func setPreferences(w *world, m *message) {
 	send(`PATCH /me/sections/a {"add":[%q]}`, m.room.id)
 }
 
+func setReminder(w *world, m *message) {
+	send, at := w.web(w.somebodyIn(m.room)), w.pool.Now().Add(time.Hour).Format(time.RFC3339)
+	send(`PATCH /me/preferences {"remind":{"room":%q,"message":%d,"at":%q}}`, m.room.id, m.id, at)
+	if w.dice.oneIn(3) {
+		send(`PATCH /me/preferences {%q:{"room":%q,"message":%d}}`, pick(w.dice, "unremind", "unsave"), m.room.id, m.id)
+	}
+}
+
 // picture returns the bytes of a PNG file.
 func (w *world) picture() string {
 	var file strings.Builder
@@ -185,8 +194,11 @@ func writeDirectly(w *world) {
 	w.writeTo(author, partners...)
 }
 
+func writeNote(w *world) { w.writeTo(w.somebody()) }
+
+// writeTo posts in a direct conversation. Without partners, that is the author's notes.
 func (w *world) writeTo(author *person, partners ...string) {
-	if reply := w.web(author)(`POST /direct {"with":%s}`, toJSON(partners)); reply.OK() {
+	if reply := w.web(author)(`POST /direct {"with":%s,"notes":%t}`, toJSON(partners), len(partners) == 0); reply.OK() {
 		w.pool.Settle()
 		w.rightsChanged()
 		w.postIn(w.roomWithID(pooltest.Decode[struct{ ID string }](w.t, reply).ID), author, "")

@@ -63,6 +63,8 @@ type place struct {
 	Message uint64       `json:"message"`
 	Urgent  bool         `json:"urgent,omitempty"` // no later push may replace it
 
+	Reminder int64 `json:"reminder,omitempty"` // in place of a message: when a reminder was due, in Unix milliseconds
+
 	Approval event.Offset `json:"approval,omitempty"` // in place of a message: a request that the user can approve
 
 	Reports bool `json:"reports,omitempty"` // in place of a message: reported messages wait for the user
@@ -88,6 +90,9 @@ func (m *push) topic() string {
 	}
 	if m.SignedOut {
 		mac.Write([]byte("signed out"))
+	}
+	if m.Reminder != 0 {
+		mac.Write([]byte("reminder"))
 	}
 	if m.Reports {
 		mac.Write([]byte("reports"))

@@ -46,6 +46,7 @@ type Pusher struct {
 	feeds pushFeeds
 
 	lateReplies threads.Backlog[post] // only Round uses it
+	reminders   reminderSchedule      // only Round uses it
 
 	mu       panics.Mutex
 	waiting  []post
@@ -129,7 +130,8 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	p.asked, p.officers = nil, nil
 	p.mu.Unlock()
 	st, rooms := p.due(now)
-	if len(rooms)+len(asked)+len(officers) == 0 {
+	reminders := p.dueReminders(st)
+	if len(rooms)+len(asked)+len(officers)+len(reminders) == 0 {
 		return
 	}
 	keys, err := p.sealer()
@@ -152,6 +154,9 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 				tell(approver, place{Approval: request})
 			}
 		}
+	}
+	for _, r := range reminders {
+		tell(r.user, place{Reminder: r.At.UTC().UnixMilli()})
 	}
 	slices.Sort(officers)
 	for _, officer := range slices.Compact(officers) {
@@ -195,7 +200,9 @@ func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 	st := p.State()
 	if missed {
 		p.users, p.feeds = nil, pushFeeds{}
+		p.reminders.next = nil
 	}
+	p.reminders.update(st, slices.Concat(newer, changed)...)
 	if p.users == nil && len(rooms) > 0 {
 		p.users = map[event.Principal]bool{}
 		for u := range st.Users() {

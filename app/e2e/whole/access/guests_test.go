@@ -67,6 +67,9 @@ var requestsOfGuests = []string{
 	`POST /reports {"room":"{room}","message":1,"reason":"other"}`,
 	`POST /direct {"with":["{who}"]}`,
 	`POST /direct {"with":["host","{who}"]}`,
+	`POST /direct {"notes":true,"with":["{who}"]}`,
+	`PATCH /me/preferences {"remind":{"room":"{room}","message":1,"at":"{tomorrow}"}}`,
+	`GET /files/{file}/{name}?show=viewer`,
 	`GET /messages?text=news&file_contents=true`,
 	`GET /messages?text=news&room={room}`,
 	`GET /messages?text=from:{name}`,
@@ -209,7 +212,8 @@ func (g *guestTest) expectNothingElse(what, answer string) {
 func (g *guestTest) askAll(room, who string) map[string]string {
 	name, _, _ := strings.Cut(who, "@")
 	fill := strings.NewReplacer("{room}", room, "{who}", who, "{name}", name, "{key}", name+room[:8], "{message}", "1",
-		"{id}", "0", "{emoji}", url.PathEscape("👍"), "{file}", g.file, "{category}", g.category)
+		"{id}", "0", "{emoji}", url.PathEscape("👍"), "{file}", g.file, "{category}", g.category,
+		"{tomorrow}", g.pool.Now().Add(pooltest.Day).Format(time.RFC3339))
 	blank := strings.NewReplacer(room, "ROOM", who, "WHO", name, "NAME")
 	answers := map[string]string{}
 	for _, request := range requestsOfGuests {

@@ -17,7 +17,7 @@ type Partner struct {
 }
 
 // Partners returns the other people of a user's direct conversation by address, including those whose accounts were
-// removed. It returns nil for a room.
+// removed. It returns nil for a room. In notes to oneself, the user is their own partner.
 func Partners(st *chat.State, r *chat.Room, user event.Principal) (all []Partner) {
 	if r.Info.Direct == 0 {
 		return nil
@@ -25,7 +25,7 @@ func Partners(st *chat.State, r *chat.Room, user event.Principal) (all []Partner
 	roles := uint64(0)
 	for a := range st.Access(r.ID) {
 		roles++
-		if u, _ := st.User(a.Principal); a.Principal != user {
+		if u, _ := st.User(a.Principal); a.Principal != user || r.Info.Direct == 1 {
 			name := cmp.Or(u.Info.DisplayName, a.Principal.Address())
 			all = append(all, Partner{a.Principal, name, !st.Enabled(a.Principal)})
 		}

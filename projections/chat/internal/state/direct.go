@@ -9,8 +9,11 @@ import (
 
 // DirectPlaces returns the categories that allow direct conversations and admit all of some people, by name.
 // A guest category takes only conversations with a guest.
-func (s *State) DirectPlaces(people ...event.Principal) (all []*CategoryRow) {
-	withGuest := slices.ContainsFunc(people, s.IsGuest) || len(people) == 1 && s.HasGuests()
+func (s *State) DirectPlaces(people ...event.Principal) []*CategoryRow {
+	return s.directPlaces(people, slices.ContainsFunc(people, s.IsGuest))
+}
+
+func (s *State) directPlaces(people []event.Principal, withGuest bool) (all []*CategoryRow) {
 	s.CategoryTable.Scan(func(g *CategoryRow) bool {
 		if g.Info.Guests && !withGuest {
 			return true
@@ -27,4 +30,6 @@ func (s *State) DirectPlaces(people ...event.Principal) (all []*CategoryRow) {
 }
 
 // MayOpenDirect reports whether a category allows a user direct conversations.
-func (s *State) MayOpenDirect(user event.Principal) bool { return len(s.DirectPlaces(user)) > 0 }
+func (s *State) MayOpenDirect(user event.Principal) bool {
+	return len(s.directPlaces([]event.Principal{user}, s.HasGuests())) > 0
+}

@@ -110,6 +110,7 @@ type Me struct {
 
 	Format05   bool   `json:"format_05,omitempty"` // the pool has profiles, archived rooms and the status "away"
 	Format06   bool   `json:"format_06,omitempty"` // the upgrade to 0.6 is finished
+	Format07   bool   `json:"format_07,omitempty"` // the upgrade to 0.7 is finished
 	Title      string `json:"title,omitempty"`
 	Status     string `json:"status,omitempty"`
 	FixedTitle bool   `json:"fixed_title,omitempty"` // it is the account's, and the user cannot change it
@@ -148,7 +149,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Person: profile.Person, Domain: st.Domain(), Direct: st.MayOpenDirect(p), Preferences: preferencesOf(st, p),
 		MessageBytes: l.MessageSizeLimit, FileBytes: l.MaxFileSizeKB << 10, StoryBytes: l.StorySizeLimit,
 		Password: own, Directory: kept, Archived: archived(st, &chat.Room{}),
-		Format06: st.Uses(event.Format06),
+		Format06: st.Uses(event.Format06), Format07: st.Uses(event.Format07),
 		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
 		FixedPicture: st.HasDirectoryPicture(p),

@@ -25,6 +25,8 @@ type Preferences struct {
 	Compact   bool      `json:"compact,omitempty"`
 	Sections  []Section `json:"sections,omitempty"`
 	Collapsed []string  `json:"collapsed,omitempty"` // ids of sections, also of the client's own
+
+	Reminders []Reminder `json:"reminders,omitempty"` // the earliest first, including those that are due
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed.
@@ -40,6 +42,13 @@ type SavedMessage struct {
 	Message uint64       `json:"message"`
 }
 
+// Reminder is the time at which a user wants to be reminded of a saved message.
+type Reminder struct {
+	Room    event.RoomID `json:"room"`
+	Message uint64       `json:"message"`
+	At      time.Time    `json:"at"`
+}
+
 func preferencesOf(st *chat.State, user event.Principal) *Preferences {
 	p := st.Preferences(user)
 	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify, NoMail: p.NoMail,
@@ -52,6 +61,9 @@ func preferencesOf(st *chat.State, user event.Principal) *Preferences {
 	}
 	for _, m := range p.Saved {
 		out.Saved = append(out.Saved, SavedMessage(m))
+	}
+	for _, r := range p.Reminders {
+		out.Reminders = append(out.Reminders, Reminder{Room: r.Room, Message: r.Message, At: r.At.UTC()})
 	}
 	return out
 }

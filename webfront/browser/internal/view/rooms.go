@@ -74,6 +74,8 @@ type Room struct {
 
 	Guests []string `json:"guests,omitempty"` // the domains of the guests who can read it
 	Member bool     `json:"member,omitempty"` // the user has the role, which leaving the room does not end
+
+	Notes bool `json:"notes,omitempty"` // it is the user's notes to themselves, and With has only the user
 }
 
 // RoomOf returns a room as a user sees it.
@@ -102,6 +104,7 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Everybody: rights.Join && isForEverybody(st, r), Partner: partnerOf(st, user, with, left),
 		AddInTrusted: addIn.Trusted,
 		Member:       rights.Member,
+		Notes:        r.Info.Direct == 1,
 		MayAdd:       st.Uses(event.Format05) && st.MayAddColleagues(r, user),
 		Seen:         m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,

@@ -7,11 +7,13 @@ import { say } from "../languages/words.js";
  * Objects of webfront/browser/internal/view, written by make update.
  * @typedef {{address: string, name: string, picture?: number, bot?: boolean, guest?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
- *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, sections?: Section[], collapsed?: string[]}} Preferences
+ *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, sections?: Section[], collapsed?: string[],
+ *   reminders?: Reminder[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
- *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, format_06?: boolean, title?: string, status?: string,
- *   fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, status_until?: string,
- *   room_management_url?: string, must_enrol?: boolean, must_accept_notice?: boolean, nameless?: boolean, topic_feeds?: TopicFeed[]}} Me
+ *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, format_06?: boolean, format_07?: boolean, title?: string,
+ *   status?: string, fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean,
+ *   status_until?: string, room_management_url?: string, must_enrol?: boolean, must_accept_notice?: boolean, nameless?: boolean,
+ *   topic_feeds?: TopicFeed[]}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
@@ -20,7 +22,7 @@ import { say } from "../languages/words.js";
  *   may_pin?: boolean, may_react?: boolean, visitor?: boolean, removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean,
  *   direct?: boolean, with?: Person[], revision?: number, offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean,
  *   invited_by_name?: boolean, left?: Person[], seen?: number[], folds?: boolean, folded?: number[][], read_only?: boolean, may_add?: boolean,
- *   topic_spans?: Span[], guests?: string[], member?: boolean}} Listed
+ *   topic_spans?: Span[], guests?: string[], member?: boolean, notes?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, thread_only?: boolean, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean,
@@ -35,6 +37,7 @@ import { say } from "../languages/words.js";
  * @typedef {{id: string, name: string, rooms: string[]}} Section
  * @typedef {{from: string, to: string, zone: string}} QuietHours
  * @typedef {{room: string, message: number}} SavedMessage
+ * @typedef {{room: string, message: number, at: string}} Reminder
  */
 /**
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server

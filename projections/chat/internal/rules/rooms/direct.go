@@ -26,6 +26,9 @@ const directPrefix = holds.DirectPrefix
 // OpenDirect finds the direct conversation of By and some others, or creates it. Result.Room is its id.
 type OpenDirect struct {
 	With []event.Principal `wire:"1"`
+
+	// Notes asks for the notes to oneself: a conversation of By alone. With must be empty.
+	Notes bool `wire:"2"`
 }
 
 func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
@@ -33,8 +36,8 @@ func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 		return rules.Decision{}, err
 	}
 	people := state.Sorted(append(slices.Clip(c.With), d.By))
-	if len(people) < 2 || len(people) > MaxDirect {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "a direct conversation has 2 to %d people; for more, create a room", MaxDirect)
+	if err := d.checkNumberOfPeople(len(people), c.Notes); err != nil {
+		return rules.Decision{}, err
 	}
 	if err := d.checkSharedRooms(people); err != nil {
 		return rules.Decision{}, err
@@ -63,6 +66,20 @@ func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 	out, err := d.One(id, &event.RoomCreated{Info: info, Access: access}, rules.Result{Room: id})
 	out.Events = d.invite(out.Events, id, &info, cat, access)
 	return out, err
+}
+
+func (d Decider) checkNumberOfPeople(people int, notes bool) error {
+	switch {
+	case notes && people > 1:
+		return refusal.Refuse(refusal.CodeInvalid, "notes to oneself have no other people")
+	case notes && d.State.IsGuest(d.By):
+		return refusal.Refuse(refusal.CodeForbidden, "guests have no notes to themselves").
+			Breaks(state.RuleGuestConversation, d.By)
+	case !notes && people < 2, people > MaxDirect:
+		return refusal.Refuse(refusal.CodeInvalid,
+			"a direct conversation has 2 to %d people; for more, create a room", MaxDirect)
+	}
+	return nil
 }
 
 // checkSharedRooms refuses a conversation in which a guest would meet a stranger. A guest gets the same answer for

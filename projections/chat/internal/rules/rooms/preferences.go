@@ -25,8 +25,9 @@ const MaxSaved = 200
 type SetPreferences struct {
 	// Fields can have words, theme, language, client_language, notify, no_mail, do_not_disturb_until, quiet_hours,
 	// compact, mute_words, notify_important and mute_important.
-	// With save or unsave, To.Saved is added to the saved messages or removed
-	// from them. collapse and expand do the same with To.Collapsed.
+	// With save or unsave, To.Saved is added to the saved messages or removed from them. collapse and expand do the
+	// same with To.Collapsed. remind sets To.Reminders and saves their messages. unremind removes the reminders of
+	// To.Saved, as unsave does too.
 	Fields []string          `wire:"1"`
 	To     event.Preferences `wire:"2"`
 }
@@ -77,6 +78,13 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 			p.Saved = slices.DeleteFunc(slices.Clone(p.Saved), func(m event.SavedMessage) bool {
 				return slices.Contains(c.To.Saved, m)
 			})
+			p.Reminders = withoutReminders(p.Reminders, c.To.Saved...)
+		case "remind":
+			if err := d.setReminders(&p, c.To.Reminders); err != nil {
+				return rules.Decision{}, err
+			}
+		case "unremind":
+			p.Reminders = withoutReminders(p.Reminders, c.To.Saved...)
 		default:
 			return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "there is no preference %q", field)
 		}
@@ -91,12 +99,12 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 // withSaved returns a list of saved messages with further ones at its front.
 func (d Decider) withSaved(saved, added []event.SavedMessage) ([]event.SavedMessage, error) {
 	for _, m := range added {
-		if slices.Contains(saved, m) {
-			continue
-		}
 		room, exists := d.State.Room(m.Room)
 		if !exists || !d.State.Rights(m.Room, d.By).ReadHistory || m.Message == 0 || m.Message > room.LastMessage {
 			return nil, refusal.Refuse(refusal.CodeNotFound, "there is no such message")
+		}
+		if slices.Contains(saved, m) {
+			continue
 		}
 		if len(saved) >= MaxSaved {
 			return nil, refusal.Refuse(refusal.CodeTooLarge,
