@@ -32,7 +32,7 @@ var bundler embed.FS
 // Frames are for add-ins, whose addresses administrators set. Blobs are pictures that the user is about to send.
 // The trusted types are the addresses of the workers in kerberos.js, device.js and colours.js.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; " +
-	"connect-src 'self'; manifest-src 'self'; " +
+	"connect-src 'self'; manifest-src 'self'; media-src 'self'; " +
 	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; " +
 	"require-trusted-types-for 'script'; trusted-types ticket worker colours"
 

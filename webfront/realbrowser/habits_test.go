@@ -16,7 +16,7 @@ import (
 func signedInSandbox(t *testing.T) (p *place, alice *browser, command func(...string)) {
 	suite.Long(t)
 	p = start(t)
-	p.sandbox(t)
+	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	alice = open(t, p.driver, p.page(1), "en")
 	alice.call("POST", "/window/rect", map[string]int{"width": 1366, "height": 768}, nil)
 	alice.enter(address, "alice")

@@ -115,7 +115,8 @@ var pageExamples = []example{
 		purpose: "Change `words`, `theme`, `language`, `client_language`, `notify`, `no_mail`, " +
 			"`do_not_disturb_until` (a time, or empty) or " +
 			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices. " +
-			"`save` and `unsave` take the `room` and `message` of a saved message. " +
+			"`save`, `unsave` and `unremind` take the `room` and `message` of a saved message, " +
+			"and `remind` also a time `at`. " +
 			"`compact` sets the style; `collapse` and `expand` take the id of a section"},
 	{route: "PUT /chat/v1/me/sections/{id}", unsent: true,
 		purpose: "Create a section with a `name`. The client chooses the id: up to 40 of `a-z`, `0-9` and `-`"},
@@ -204,7 +205,8 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/mentions", purpose: "The unread and the newest messages that mention the user"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},
-	{route: "GET /chat/v1/files/{file}/{name}", purpose: "Download a file"},
+	{route: "GET /chat/v1/files/{file}/{name}",
+		purpose: "Download a file; with `show=viewer`, [open it](../reference/web-client.md#viewers)"},
 	{route: "GET /chat/v1/me/sign-ins", purpose: "The user's browsers, SIP devices and bots"},
 	{route: "DELETE /chat/v1/me/sign-ins/{id}", purpose: "End one of them", unsent: true},
 	{route: "PUT /chat/v1/me/password", purpose: "Change the password; the answer sets a new cookie", body: `{"old":"parley","new":"a longer one"}`, unsent: true},
@@ -225,7 +227,8 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/me/push", purpose: "Take the subscription away"},
 	{route: "POST /chat/v1/rooms/{room}/leave", purpose: "End this browser's session in a room; it stays in the list"},
 	{route: "POST /chat/v1/direct", body: `{"with":["bob"]}`,
-		purpose: "Find or begin a [direct conversation](../reference/rules.md#direct-conversations)"},
+		purpose: "Find or begin a [direct conversation](../reference/rules.md#direct-conversations), " +
+			"or with `notes` the notes to oneself"},
 	{route: "DELETE /chat/v1/session", purpose: "Sign out"},
 }
 

@@ -24,11 +24,19 @@ if (location.hash.startsWith("#enrol=")) {
   history.replaceState(null, "", location.pathname);
 }
 
+// Without a network the page shows the unsent texts of this user, but not once the user is known to be signed out.
+const signedInKey = "parley signed in";
+const showOffline = async () =>
+  (await import("./offline/offline.js")).showOffline(localStorage.getItem(signedInKey) ?? "");
+
 /** @type {Chat | undefined} */
 let chat;
 for (let why = await followLink(), last = ""; ; ) {
   const afterRestore = why === restored;
-  const how = await offer();
+  const how = await offer(showOffline);
+  if (!how.me) {
+    localStorage.removeItem(signedInKey);
+  }
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
   if (chat && why && !how.me) {
     markTab("•"); // otherwise a tab in the background looks as if all were read
@@ -57,10 +65,12 @@ for (let why = await followLink(), last = ""; ; ) {
     break;
   }
   last = me.address;
+  localStorage.setItem(signedInKey, me.address);
   // The server prepares the list of rooms while the page is built. Browsers send the request after the current task.
   const connection = new Connection(me.address, linkedPlace()[0]);
   await new Promise((next) => setTimeout(next));
   chat = new Chat(me, how, connection);
   chat.firstView.then(() => reportLanguage(me));
   why = await chat.run(afterRestore);
+  localStorage.removeItem(signedInKey);
 }

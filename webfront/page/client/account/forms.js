@@ -45,7 +45,8 @@ export function choices(legend, name, labels, chosen) {
 
 /**
  * @param {import("../shell/state.js").State} state
- * @param {import("../server/api.js").Preferences & {collapse?: string, expand?: string}} change
+ * @param {import("../server/api.js").Preferences & {collapse?: string, expand?: string,
+ *   remind?: import("../server/api.js").Reminder}} change
  */
 export async function prefer(state, change) {
   state.me = await ask("PATCH", "/me/preferences", change);

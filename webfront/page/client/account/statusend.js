@@ -6,7 +6,8 @@ import { say } from "../languages/words.js";
 const minute = 60_000; // milliseconds
 
 /** @param {Date} time @returns it as the value of a field for a local date and time */
-const localValue = (time) => new Date(time.getTime() - time.getTimezoneOffset() * minute).toISOString().slice(0, 16);
+export const localValue = (time) =>
+  new Date(time.getTime() - time.getTimezoneOffset() * minute).toISOString().slice(0, 16);
 
 /**
  * endOfStatus returns the value of status_until for a choice in the form.

@@ -39,6 +39,7 @@ const paths = {
   files: sheet + "M9 13h6M9 17h4",
   flag: "M5 21V4h14l-3 4.5 3 4.5H5",
   folder: "M3 7q0-2 2-2h4l2.5 2.5H19q2 0 2 2V17q0 2-2 2H5q-2 0-2-2z",
+  forward: "M15 5.5l5.5 5.5-5.5 5.5M20 11h-9.5q-7 0-7 8",
   globe: disc + "M3 12h18M12 3c-5 5-5 13 0 18c5-5 5-13 0-18",
   hash: "M10 4L8 20M16 4l-2 16M5 9h15M4 15h15",
   home: "M4 10.5l8-7 8 7V20h-5.5v-6h-5v6H4z",

@@ -4,7 +4,7 @@ import { ask, newKey, Refusal, roomPath } from "../server/api.js";
 import { el, renew } from "../base/dom.js";
 import { roomOf } from "../writing/drafts.js";
 import { icon } from "../base/icons.js";
-import { enlarge } from "./picture.js";
+import { enlarge } from "./viewers.js";
 import { locales, say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Shared} Shared */

@@ -6,7 +6,7 @@ import { bytes } from "./attachments.js";
 import { button, el, fill, renew } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { empty } from "../base/parts.js";
-import { enlarge } from "./picture.js";
+import { enlarge, play, viewerOf } from "./viewers.js";
 import { isUpTo } from "../messages/timeline.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { locales, say } from "../languages/words.js";
@@ -32,19 +32,37 @@ export function shared(files, failed) {
 /** @param {Shared} f */
 const path = (f) => `/files/${f.id}/${encodeURIComponent(f.name)}`;
 
+/** @param {Shared} f @param {Failed} failed gets the reason why a download fails, which the browser does not say */
+const explainFailure = (f, failed) =>
+  ask("GET", path(f) + "?check", undefined, { patience: 300_000 }).catch((e) => failed(e.message));
+
+/** @param {Shared} f @param {Failed} failed */
+function downloadButton(f, failed) {
+  const name = say("Download {0}", f.name);
+  const attributes = { class: "button icon", "aria-label": name, title: name, download: f.name };
+  return el(
+    "a",
+    { ...attributes, href: "/chat/v1" + path(f), onclick: () => explainFailure(f, failed) },
+    icon("download"),
+  );
+}
+
 /**
- * link opens a picture, or downloads another file.
+ * link opens a file that the browser can show, and downloads any other.
  * @param {Shared} f @param {Failed} failed @param {import("../base/dom.js").Child} content
  */
 function link(f, failed, content) {
   const href = "/chat/v1" + path(f);
-  // The browser does not say why a download fails.
-  const why = () => ask("GET", path(f) + "?check", undefined, { patience: 300_000 }).catch((e) => failed(e.message));
+  const why = () => explainFailure(f, failed);
+  const viewer = viewerOf(f.type);
+  if (viewer === "tab") {
+    return el("a", { href: href + "?show=viewer", target: "_blank", dir: "auto", onclick: why }, content);
+  }
   const open = (/** @type {MouseEvent} */ e) => {
     e.preventDefault();
-    enlarge(f.name, href, why);
+    return viewer ? play(f, href) : enlarge(f.name, href, why);
   };
-  return el("a", { href, download: f.name, dir: "auto", onclick: f.width ? open : why }, content);
+  return el("a", { href, download: f.name, dir: "auto", onclick: f.width || viewer ? open : why }, content);
 }
 
 /**
@@ -62,7 +80,10 @@ function picture(f, width) {
 function card(f, failed, ...more) {
   const name = f.id ? link(f, failed, f.name) : el("span", { dir: "auto" }, f.name); // without an id it is not in this pool
   const about = el("small", {}, el("bdi", {}, bytes(f.size)), ...more);
-  return el("li", { class: "file" }, icon(f.width ? "image" : "file"), el("div", { class: "grow" }, name, about));
+  const viewer = f.id ? viewerOf(f.type) : "";
+  const sign = icon(f.width ? "image" : viewer === "player" ? "play" : "file");
+  const download = viewer ? downloadButton(f, failed) : null;
+  return el("li", { class: "file" }, sign, el("div", { class: "grow" }, name, about), download);
 }
 
 /**

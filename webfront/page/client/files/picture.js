@@ -10,12 +10,12 @@ const largest = 8; // times its own size
 const percent = new Intl.NumberFormat(locales, { style: "percent" });
 
 /**
- * enlarge shows a picture until the user closes it. At first all of it is in view.
+ * showPicture shows a picture until the user closes it. At first all of it is in view.
  * @param {string} name
  * @param {string} href of the file, on the server or on this device
  * @param {() => void} failed says why the picture cannot be loaded
  */
-export function enlarge(name, href, failed) {
+export function showPicture(name, href, failed) {
   const src = href.startsWith("blob:") ? href : href + "?show=whole";
   const img = el("img", { src, alt: name, draggable: "false" });
   const stage = el("div", { class: "stage", tabindex: "0", autofocus: true, role: "group", "aria-label": name }, img);
@@ -80,14 +80,4 @@ function pan(stage, clicked) {
     }
   });
   stage.addEventListener("click", (e) => dragged < 5 && clicked(e));
-}
-
-/** closeRemoved closes a picture if no message has it any more. */
-export function closeRemoved() {
-  for (const dialog of document.querySelectorAll("dialog")) {
-    const link = dialog.matches(".picture") && dialog.querySelector("a");
-    if (link && ![...document.links].some((a) => a !== link && a.href === link.href)) {
-      dialog.close();
-    }
-  }
 }

@@ -16,7 +16,7 @@ import { empty, sure, toast } from "../base/parts.js";
 import { ReadingList } from "../reading/readinglist.js";
 import { RoomReader } from "../reading/roomreader.js";
 import { showPreviews } from "./previews.js";
-import { saveItem, showSavedSign } from "./saved.js";
+import { showSavedSign } from "./saved.js";
 import { unread } from "../reading/unread.js";
 import { say } from "../languages/words.js";
 
@@ -36,6 +36,7 @@ export class Conversation {
    * @param {(room: import("../server/api.js").Room) => void} on.readReplies and the replies in its threads
    * @param {(field: import("./dividers.js").Field) => void} on.setUp opens the room's settings at a field
    * @param {(root: number, how?: import("../threads/thread.js").Opening) => void} on.openThread in the panel
+   * @param {import("./message.js").MessageActions["laterItems"]} on.laterItems
    * @param {() => void} on.back @param {() => void} on.settings
    */
   constructor(state, outbox, signal, on) {
@@ -69,7 +70,7 @@ export class Conversation {
       rewrite: (d) => (d.foldedUnder ? on.openThread(d.foldedUnder) : this.#rewrite(d)),
       discard: (d) => this.#discard(d),
       tell: (why) => this.tell(why),
-      saveItem: (m, room) => saveItem(state, room, m),
+      laterItems: on.laterItems,
       decorate: (view, m, room) => {
         showSavedSign(state, room.id, view, m);
         return showPreviews(state, view, m);

@@ -109,8 +109,12 @@ export function beginning(room, edit) {
   const title = room.direct
     ? say("This is the beginning of your conversation with {0}.", room.name)
     : say("This is the beginning of {0}.", room.name);
-  const description = room.description ? el("p", { class: "dim", dir: "auto" }, room.description) : null;
+  const about = room.notes
+    ? say("Your organisation keeps and can review them like any conversation.")
+    : room.description;
+  const description = about ? el("p", { class: "dim", dir: "auto" }, about) : null;
+  const heading = el("p", {}, room.notes ? say("These are your notes.") : title);
   const partner = onlyPartner(room);
   const picture = partner ? initials(partner) : roomIcon(room);
-  return el("div", { class: "begin" }, picture, el("p", {}, title), description, setupButtons(room, edit));
+  return el("div", { class: "begin" }, picture, heading, description, setupButtons(room, edit));
 }

@@ -21,7 +21,7 @@ import { locales, say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {import("./timeline.js").Draft} Draft
  * @typedef {Record<"reply" | "edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void} &
- *   import("./replies.js").Decorates & {saveItem: (m: Message, room: Room) => import("../base/parts.js").Item}}
+ *   import("./replies.js").Decorates & {laterItems: (m: Message, room: Room) => import("../base/parts.js").Item[]}}
  *   MessageActions
  * @typedef {Record<"retry" | "sendAnyway" | "sendAnew" | "rewrite" | "discard", (d: Draft) => void>} UnsentActions
  */
@@ -132,7 +132,7 @@ function more(m, room, me, on) {
   const canBeUnread = !m.in_thread || (Boolean(me.format_06) && m.by.address !== me.address);
   return [
     pinItem(m, room, on),
-    on.saveItem(m, room),
+    ...on.laterItems(m, room),
     { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
     room.history &&

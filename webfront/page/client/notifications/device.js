@@ -3,14 +3,23 @@
 import { ask } from "../server/api.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {{room: string, message: number, thread?: number, urgent?: boolean, by?: string}} Place */
+/**
+ * @typedef {{room: string, message: number, thread?: number, urgent?: boolean, by?: string, reminder?: number}} Place
+ *   reminder is the time of a reminder that is due
+ */
 
 /** @param {Place} place A notification replaces the one with its tag. worker.js has the same rule. */
 const tagOf = ({ room, message, urgent }) => (urgent ? `${room}/${message}` : room);
 
 const script = () =>
   "/worker.js?" +
-  new URLSearchParams({ text: say("New message"), out: say("You have been signed out."), guest: say("Guest") });
+  new URLSearchParams({
+    text: say("New message"),
+    out: say("You have been signed out."),
+    guest: say("Guest"),
+    reminder: say("Reminder: a saved message is waiting for you."),
+    language: document.documentElement.lang,
+  });
 
 // The page's policy lets only this rule name the worker.
 const rule = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("worker", { createScriptURL: script });
@@ -46,7 +55,7 @@ export class Device {
    * @param {string} title @param {string} body @param {Place} data @param {boolean} renotify with a sound, also if it replaces one
    */
   async show(title, body, data, renotify) {
-    const tag = tagOf(data);
+    const tag = data.reminder ? "reminder" : tagOf(data);
     const options = { body, tag, data, renotify, icon: new URL("../icon-192.png", import.meta.url).href };
     const worker = await this.worker();
     const shown = await worker?.showNotification(title, options).then(

@@ -51,7 +51,11 @@ export class Notices {
   }
 
   /** @param {import("./device.js").Place} place of a notification that was clicked */
-  #open({ room, message, thread }) {
+  #open({ room, message, thread, reminder }) {
+    if (reminder) {
+      location.hash = "/saved";
+      return;
+    }
     if (thread) {
       this.chat.thread.want(room, thread, message);
     }
@@ -100,6 +104,21 @@ export class Notices {
     if (this.on && document.hidden) {
       this.#then(() => this.device.announce(location.hostname, say("You have been signed out.")));
     }
+  }
+
+  /** @param {number} reminder the time of one that has become due */
+  remind(reminder) {
+    const body = say("Reminder: a saved message is waiting for you.");
+    if (this.on) {
+      this.#then(async () => {
+        const wasPushed = (await this.device.shown()).some((n) => n.data.reminder >= reminder);
+        await (wasPushed || this.device.show(location.hostname, body, { room: "", message: 0, reminder }, true));
+      });
+    }
+  }
+
+  closeReminder() {
+    this.#close((n) => n.data.reminder);
   }
 
   /** @param {Told} t a message of a room that this browser is in */

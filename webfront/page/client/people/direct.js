@@ -2,7 +2,7 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { accountBadge, personSummary } from "./partners.js";
+import { accountBadge, hasNotes, personSummary } from "./partners.js";
 import { isAccount } from "./person.js";
 import { dialog, popup, renewPictures } from "../base/parts.js";
 import { People } from "./people.js";
@@ -11,10 +11,13 @@ import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
-/** @param {string[]} addresses of the others @returns {Promise<Room>} their conversation with the user, which may be new */
+/**
+ * @param {string[]} addresses of the others; none: the user's notes
+ * @returns {Promise<Room>} their conversation with the user, which may be new
+ */
 export async function conversationWith(addresses) {
   try {
-    return await ask("POST", "/direct", { with: addresses });
+    return await ask("POST", "/direct", addresses.length > 0 ? { with: addresses } : { notes: true });
   } catch (e) {
     const who = e instanceof Refusal && ["R15", "R20"].includes(e.rule) && e.principal.replace(/^sip:/u, "");
     throw who && addresses.includes(who) ? new Error(say("You cannot write to {0} directly.", who)) : e;
@@ -29,10 +32,14 @@ export function newMessage(me, open) {
       return;
     }
     const others = people.addresses.filter((address) => address !== me.address);
+    if (others.length === 0 || others.length > 8) {
+      fill(people.said, say("Choose 1 to 8 other people. For more, create a room."));
+    } else {
+      await openWith(others);
+    }
+  };
+  const openWith = async (/** @type {string[]} */ others) => {
     try {
-      if (others.length === 0 || others.length > 8) {
-        throw new Error(say("Choose 1 to 8 other people. For more, create a room."));
-      }
       const room = await conversationWith(others);
       view.close();
       open(room);
@@ -48,6 +55,7 @@ export function newMessage(me, open) {
     me.archived && el("span", { class: "archived" }, say("Conversations are archived.")),
   );
   const buttons = [
+    hasNotes(me) && button(say("Notes to myself"), () => openWith([])),
     button(say("Cancel"), () => view.close()),
     el("button", { type: "submit", class: "main" }, say("Open conversation")),
   ];
@@ -66,8 +74,9 @@ export function personCard(name, me, write) {
     view.close();
     write(named);
   };
-  const mayWrite = me.direct && named.address !== me.address && isAccount(named);
-  const action = mayWrite && button(say("Send a message"), send, { class: "main" });
+  const isMe = named.address === me.address;
+  const mayWrite = isMe ? hasNotes(me) : me.direct && isAccount(named);
+  const action = mayWrite && button(isMe ? say("Notes to myself") : say("Send a message"), send, { class: "main" });
   const dot = isAccount(named) && presenceDot(named.address, "labelled");
   const summary = personSummary(named, dot, action);
   const view = popup(name, named.name, summary);

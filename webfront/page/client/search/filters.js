@@ -193,7 +193,8 @@ function rooms(state, text) {
   const found = [...state.rooms.values()]
     .filter((r) => r.history && (text === "" || rank(r.name) <= Rank.inside))
     .sort((a, b) => rank(a.name) - rank(b.name) || compare(a.name, b.name));
-  return found.slice(0, offered).map((r) => ({ value: r.name, name: r.name, sign: roomIcon(r) }));
+  const value = (/** @type {{name: string, notes?: boolean}} */ r) => (r.notes ? "@" + state.me.address : r.name);
+  return found.slice(0, offered).map((r) => ({ value: value(r), name: r.name, sign: roomIcon(r) }));
 }
 
 /**

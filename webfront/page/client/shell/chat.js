@@ -7,13 +7,14 @@ import { conversationWith, newMessage } from "../people/direct.js";
 import { el, fill } from "../base/dom.js";
 import { Drafts } from "../writing/drafts.js";
 import { Frame } from "./frame.js";
+import { laterItems } from "../messages/saved.js";
 import { Marks } from "../reading/marks.js";
 import { MemberCounts } from "../rooms/membercounts.js";
 import { linkedPlace, Navigation } from "./navigation.js";
 import { Notices } from "../notifications/notices.js";
 import { Outbox } from "../writing/outbox.js";
 import { iconButton, toast } from "../base/parts.js";
-import { closeRemoved } from "../files/picture.js";
+import { closeRemoved } from "../files/viewers.js";
 import { Presence } from "../people/presence.js";
 import { cancelRetries, retryNow } from "../server/retry.js";
 import { RoomList } from "../rooms/roomlist.js";
@@ -42,6 +43,8 @@ const restoreNoticeFor = 20_000; // milliseconds
 /** Chat is the page of a user who has signed in. */
 export class Chat {
   #importTimer = 0;
+  /** @type {Promise<unknown> | undefined} */
+  #alarm;
   #pace = new DrawingPace(() => this.#drawNow());
   noteFirstView = () => {};
   /** @type {Promise<void>} the first messages, or a view without a room, are on the screen. Other requests wait. */
@@ -111,6 +114,7 @@ export class Chat {
       readReplies: (room) => this.marks.readReplies(room),
       setUp: (field) => editOrCreateRoom(this, this.state.current, field),
       openThread: (root, how) => this.thread.show(root, how),
+      laterItems: (m, room) => laterItems(this, room, m),
       back: () => this.backToList(),
       settings: () => editOrCreateRoom(this, this.state.current),
     });
@@ -149,6 +153,7 @@ export class Chat {
         applyEvent(this, t);
         this.state.linked.told(t);
         this.presence.told(t);
+        this.#watchReminders();
       },
       status: (connected, notice) => this.connected(connected, notice),
       signedOut: async () => {
@@ -161,6 +166,7 @@ export class Chat {
       },
     });
     this.notices.start().catch(() => {}); // the next load tries again
+    this.firstView.then(() => this.notices.device.worker()); // it keeps the page for a start without a network
     return ended.finally(() => {
       actFor("");
       cancelRetries();
@@ -172,6 +178,16 @@ export class Chat {
       clearTimeout(this.#importTimer);
       this.listeners.abort();
     });
+  }
+
+  /** watchReminders loads the code for reminders once the user has one. */
+  #watchReminders() {
+    if (this.state.me.preferences?.reminders) {
+      this.#alarm ??= import("../reminders/reminderalarm.js").then(
+        ({ watchReminders }) => watchReminders(this),
+        () => (this.#alarm = undefined),
+      );
+    }
   }
 
   tellWhatWasRead() {
@@ -273,7 +289,8 @@ export class Chat {
 
   /** @param {import("../server/api.js").Person} person with whom a direct conversation is opened */
   writeTo(person) {
-    this.openWhenFound(person.name, async () => ({ room: await conversationWith([person.address]), confirmed: true }));
+    const others = person.address === this.state.me.address ? [] : [person.address];
+    this.openWhenFound(person.name, async () => ({ room: await conversationWith(others), confirmed: true }));
   }
 
   /**

@@ -9,12 +9,13 @@ import { pinsTab } from "../messages/replies.js";
 import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
 import { savedView } from "../messages/saved.js";
 import { Search } from "../search/search.js";
-import { showShortcuts } from "./shortcuts.js";
+import { openShortcuts } from "./pageevents.js";
 import { threadsView } from "../threads/threadlist.js";
 import { viewOnDemand } from "./ondemand.js";
 import { roomActions } from "../rooms/roomactions.js";
 import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
 import { directoryView } from "../people/directory.js";
+import { hasNotes } from "../people/partners.js";
 import { editProfile } from "../account/profile.js";
 import { say } from "../languages/words.js";
 
@@ -62,13 +63,14 @@ function addAccountItems(chat) {
   const { offer } = chat;
   chat.frame.account.push(() => [
     chat.state.me.format_05 && { name: say("Profile"), icon: "user", run: () => editProfile(chat.state) },
+    hasNotes(chat.state.me) && { name: say("Notes to myself"), icon: "edit", run: () => chat.writeTo(chat.state.me) },
     { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(chat) },
     ...accountItems(chat),
   ]);
   const openTab = (/** @type {string | undefined} */ path) => () => open(path, "_blank", "noopener");
   chat.frame.account.push(() => [
     "-",
-    { name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts },
+    { name: say("Keyboard shortcuts"), icon: "info", run: openShortcuts },
     { name: say("Help"), icon: "story", run: openTab("/help/use/web-client") },
     Boolean(chat.state.me.has_role && offer.console) && {
       name: say("Console"),

@@ -4,11 +4,13 @@ import { personCard } from "../people/direct.js";
 import { keepBoxReady } from "./focus.js";
 import { isInputMethodKey, shortcutLetter } from "../base/keyboard.js";
 import { pollLinkedMessages } from "../messages/previews.js";
-import { showShortcuts } from "./shortcuts.js";
+import { onDemand } from "./ondemand.js";
 import { reportAway } from "../people/away.js";
 import { copyWithMarkup } from "../clipboard/copy.js";
 
 /** @typedef {import("./chat.js").Chat} Chat */
+
+export const openShortcuts = () => onDemand(import("./shortcuts.js"), ({ showShortcuts }) => showShortcuts());
 
 /** @param {Chat} chat */
 export function listenToPage(chat) {
@@ -48,7 +50,7 @@ function keyPressed(chat, e) {
     chat.list.find();
   } else if (["/", "slash"].includes(shortcutLetter(e))) {
     e.preventDefault();
-    showShortcuts();
+    openShortcuts();
   } else if (e.key === "Escape" && e.shiftKey && !document.querySelector("dialog[open]")) {
     const inThread = chat.thread.view.contains(document.activeElement);
     (inThread ? chat.thread.list : chat.conversation.readingList).markAsRead();

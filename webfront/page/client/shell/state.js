@@ -5,6 +5,7 @@ import { muted, noteFolded, noteRanges } from "../reading/unread.js";
 import { NewMatches } from "../reading/newmatches.js";
 import { LinkedMessages } from "../messages/linked.js";
 import { Timeline } from "../messages/timeline.js";
+import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
@@ -23,8 +24,6 @@ export class State {
   /** @type {Map<string, Set<number>>} those of them that are more than calls to everybody */
   personalMentions = new Map();
   matches = new NewMatches();
-  /** @type {{room: string, message: number, at: string}[]} */
-  dueReminders = [];
   threads = new FollowedThreads();
   /** @type {string | null} id of the room that is shown */
   current = null;
@@ -38,6 +37,11 @@ export class State {
   /** room is the room that is shown, if the tab knows it. */
   get room() {
     return this.rooms.get(this.current ?? "");
+  }
+
+  /** dueReminders has the reminders whose time has come, the earliest first. They are urgent. */
+  get dueReminders() {
+    return (this.me.preferences?.reminders ?? []).filter(({ at }) => Date.parse(at) <= Date.now());
   }
 
   /** line is the timeline of that room, if it has one yet. */
@@ -121,6 +125,7 @@ export class State {
    */
   setRoom(r) {
     r.gone = false;
+    r.name = r.notes ? say("Notes to myself") : r.name;
     r.last_new ??= r.last; // a node of an earlier version does not know it
     const known = this.rooms.get(r.id);
     if (!known) {

@@ -20,9 +20,10 @@ const chatHelp = "/help/use/web-client#sign-in";
 
 /**
  * offer asks who has signed in here, and how one can sign in. It tries until the server answers.
+ * @param {() => Promise<unknown>} [unreachable] shows something else than a notice, unless it fails
  * @returns {Promise<Offer>}
  */
-export async function offer() {
+export async function offer(unreachable = () => Promise.reject()) {
   if (location.hash === helperTab) {
     const text = say("Close this tab, and go on in the other one.");
     fill(document.body, el("main", { class: "signin" }, el("p", { role: "status" }, text)));
@@ -34,7 +35,7 @@ export async function offer() {
     try {
       return await ask("GET", "/session", undefined, { onBusy: show });
     } catch {
-      show(say("The server cannot be reached. Trying again…"));
+      await unreachable().catch(() => show(say("The server cannot be reached. Trying again…")));
       await new Promise((r) => setTimeout(r, pause));
     }
   }
