@@ -493,6 +493,8 @@ components:
       type: object
     BotAPIFound:
       properties:
+        after:
+          type: integer
         as_of:
           type: integer
         before:
@@ -515,6 +517,8 @@ components:
           type: integer
         more_unsearched:
           type: boolean
+        new_after:
+          type: integer
         seen:
           type: integer
         unsearched_files:

@@ -148,24 +148,6 @@ const onePagePDF = `%PDF-1.4
 trailer <</Root 1 0 R>>
 %%EOF`
 
-// inOpenedTab clicks a link, and takes steps in the tab that it opens.
-func (b *browser) inOpenedTab(link string, steps func()) {
-	b.t.Helper()
-	var first string
-	var tabs []string
-	b.call("GET", "/window", nil, &first)
-	b.click(link)
-	b.wait("a new tab", func() bool {
-		b.call("GET", "/window/handles", nil, &tabs)
-		return len(tabs) > 1
-	})
-	tabs = slices.DeleteFunc(tabs, func(tab string) bool { return tab == first })
-	b.call("POST", "/window", map[string]string{"handle": tabs[0]}, nil)
-	steps()
-	b.call("DELETE", "/window", nil, nil)
-	b.call("POST", "/window", map[string]string{"handle": first}, nil)
-}
-
 func TestViewers(t *testing.T) {
 	p, alice, _ := signedInSandbox(t)
 	var film string
@@ -205,10 +187,12 @@ func TestViewers(t *testing.T) {
 		downloads.Await(i + 1)
 		alice.answer("Close")
 	}
-	alice.inOpenedTab(file("note.txt"), func() {
+	alice.click(file("note.txt"))
+	alice.inOpenedTab(func() {
 		alice.waitUntilTrue(`return document.body.textContent === arguments[0] && origin === "null"`, "Grüße "+script)
 	})
-	alice.inOpenedTab(file("plan.pdf"), func() {
+	alice.click(file("plan.pdf"))
+	alice.inOpenedTab(func() {
 		alice.waitUntilTrue(`return document.contentType === "application/pdf" && origin === "null"`)
 		alice.wait("the browser's viewer", func() bool {
 			var all struct{ TargetInfos []struct{ URL string } }

@@ -1018,6 +1018,8 @@ schemas:
     type: object
   BotAPIFound:
     properties:
+      after:
+        type: integer
       as_of:
         type: integer
       before:
@@ -1040,6 +1042,8 @@ schemas:
         type: integer
       more_unsearched:
         type: boolean
+      new_after:
+        type: integer
       seen:
         type: integer
       unsearched_files:

@@ -17,7 +17,8 @@ const atOnce = 20; // rows: each is a recorded read
 
 /** @param {State} state @returns {Entry[]} */
 function entries(state) {
-  const { reminders = [], saved = [] } = state.me.preferences ?? {};
+  const reminders = state.me.preferences?.reminders ?? [];
+  const saved = state.me.preferences?.saved ?? [];
   return [...reminders, ...saved.filter((one) => !entryOf(reminders, one))];
 }
 

@@ -9,7 +9,8 @@ let silentUntil = 0; // on the clock of the context, so that several messages so
 
 /** playSound does nothing until the user has clicked or typed in the page, because browsers allow no sound before. */
 export function playSound() {
-  if (navigator.userActivation?.hasBeenActive === false) {
+  const { userActivation } = /** @type {{userActivation?: {hasBeenActive: boolean}}} */ (navigator);
+  if (userActivation?.hasBeenActive === false) {
     return;
   }
   const audio = (context ??= new AudioContext());

@@ -334,7 +334,7 @@ export class Marks {
   /**
    * readAll marks rooms, their threads and topic feeds as read, but not what arrives after the call. The stream tells the result.
    * @param {Room[]} rooms
-   * @param {{topicFeeds?: string[], keepUrgent?: boolean, offerUndo?: boolean}} [options]
+   * @param {{topicFeeds?: string[], keepUrgent?: boolean, offerUndo?: boolean}} options
    * @returns {Promise<boolean>} whether it has succeeded with something that can be undone
    */
   async readAll(rooms, { topicFeeds = [], keepUrgent = false, offerUndo = true } = {}) {

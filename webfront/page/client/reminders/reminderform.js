@@ -34,7 +34,7 @@ export function showReminderForm(state, { room, message }) {
   choice.view.addEventListener("change", showCustom);
   showCustom();
   form(say("Remind me"), [choice.view, custom], async () => {
-    const { reminders = [] } = state.me.preferences ?? {};
+    const reminders = state.me.preferences?.reminders ?? [];
     if (reminders.length >= mostReminders && !entryOf(reminders, { room, message })) {
       throw new Error(say("You can have at most {0} reminders. Remove one under Saved messages.", mostReminders));
     }

@@ -43,8 +43,7 @@ const restoreNoticeFor = 20_000; // milliseconds
 /** Chat is the page of a user who has signed in. */
 export class Chat {
   #importTimer = 0;
-  /** @type {Promise<unknown> | undefined} */
-  #alarm;
+  #watchesReminders = false;
   #pace = new DrawingPace(() => this.#drawNow());
   noteFirstView = () => {};
   /** @type {Promise<void>} the first messages, or a view without a room, are on the screen. Other requests wait. */
@@ -182,10 +181,11 @@ export class Chat {
 
   /** watchReminders loads the code for reminders once the user has one. */
   #watchReminders() {
-    if (this.state.me.preferences?.reminders) {
-      this.#alarm ??= import("../reminders/reminderalarm.js").then(
+    if (this.state.me.preferences?.reminders && !this.#watchesReminders) {
+      this.#watchesReminders = true;
+      import("../reminders/reminderalarm.js").then(
         ({ watchReminders }) => watchReminders(this),
-        () => (this.#alarm = undefined),
+        () => (this.#watchesReminders = false),
       );
     }
   }

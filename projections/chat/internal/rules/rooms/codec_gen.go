@@ -143,6 +143,7 @@ func (m *MarkAllRead) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *OpenDirect) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.With)
+	c.Bool(2, &m.Notes)
 }
 
 // Code reads or writes the fields in the wire format.
