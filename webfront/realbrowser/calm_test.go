@@ -148,7 +148,7 @@ func (s calmScene) hasContextMenus() {
 	s.chooseInContext(s.desk.link(2), "Mute")
 	s.find(s.desk.link(2) + `[@aria-description="muted"]`)
 	s.chooseInContext(s.desk.link(4), "Leave room")
-	s.find(`//*[@role="status"][starts-with(., "Credit 05 has left your list, but you stay a member.")]`)
+	s.find(`//*[@role="status"][starts-with(., "Credit 05 is no longer in your list, but you stay a member.")]`)
 	s.lacks(s.desk.link(4))
 	s.find(`//h1[.="Credit 01"]`)
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { phrasePlaces } from "../client/search/matches.js";
+import { queryAdvice } from "../client/search/queryadvice.js";
 import { formatWords, listAsQuery, parseWords } from "../client/search/wordlist.js";
 
 test("each separator, and any mix of them, makes the same list for My words and for a topic feed", () => {
@@ -52,4 +53,9 @@ test("My words are found as whole words and phrases, without case and accents", 
   assert.deepEqual(found("C or C++ at Acme Inc", "C++", "Acme, Inc."), ["C++", "Acme Inc"]);
   assert.deepEqual(found("我在东京工作", "东京"), ["东京"]);
   assert.deepEqual(found("a (b) c", "(", "[.*"), []);
+});
+
+test("the refusal of a long list names the limit", () => {
+  const advice = queryAdvice("there are 40 words to find; the maximum is 32.");
+  assert.equal(advice, "A search can have at most 32 words or phrases.");
 });

@@ -95,7 +95,8 @@ function framed(name, href, trusted) {
       ),
     ];
   }
-  const permissions = framePermissions(url.origin, location.origin, trusted);
+  // Browsers ignore the Cross-Origin-Opener-Policy of a page that is not secure.
+  const permissions = framePermissions(url.origin, location.origin, trusted && isSecureContext);
   return [source, el("iframe", { ...permissions, referrerpolicy: "no-referrer", title: name, src: href })];
 }
 

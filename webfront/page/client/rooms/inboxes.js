@@ -27,7 +27,7 @@ function tile({ href, name, sign }, short) {
 export class Inboxes {
   /** @type {Inbox[]} */
   places = [
-    { key: "allUnread", href: "#/unread", sign: "unread", name: say("All unread"), short: say("Unread") },
+    { key: "allUnread", href: "#/unread", sign: "inbox", name: say("All unread"), short: say("Unread") },
     { key: "mentions", href: "#/mentions", sign: "at", name: say("Mentions"), short: say("Mentions") },
     {
       key: "important",

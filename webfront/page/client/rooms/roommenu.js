@@ -28,7 +28,10 @@ const noticeShownFor = 10_000; // milliseconds
 export async function leaveRoom(marks, room) {
   const left = await marks.leave(room.id);
   if (left?.member && !left.direct && !left.everybody) {
-    toast(say("{0} has left your list, but you stay a member. A manager can remove you.", left.name), noticeShownFor);
+    toast(
+      say("{0} is no longer in your list, but you stay a member. A manager can remove you.", left.name),
+      noticeShownFor,
+    );
   }
   return left;
 }

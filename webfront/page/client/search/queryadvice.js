@@ -8,11 +8,13 @@ import { say } from "../languages/words.js";
  */
 export function queryAdvice(explanation) {
   const [operator] = explanation.split(" ");
+  const maximum = explanation.match(/maximum is (\d+)/u)?.[1] ?? "";
   const known = [
     ["NOT only narrows", say("NOT only narrows a search. Add a word that the messages must have.")],
     ["all words are in capitals", say("To exclude a word with NOT, write the other words in lower case.")],
     ["whole search", say("Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.")],
     ["upgrade finish", say("AND, OR and NOT work once an administrator has finished the upgrade.")],
+    ["words to find; the", say("A search can have at most {0} words or phrases.", maximum)],
     ["the maximum is", say("This search is too long, or has too many brackets.")],
     ["only round brackets", say("Only round brackets group words.")],
     ["bracket", say("A bracket is missing, or has no word in it.")],

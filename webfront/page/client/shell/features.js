@@ -45,7 +45,7 @@ function addViews(chat) {
   chat.frame.views.browse = () => browseView(chat);
   chat.frame.views.unread = () => {
     const loading = import("../reading/unreadview.js").then((module) => () => new module.UnreadView(chat));
-    return viewOnDemand(say("All unread"), "unread", loading);
+    return viewOnDemand(say("All unread"), "inbox", loading);
   };
   chat.frame.views.mentions = () => mentionsView(chat.state);
 }

@@ -46,7 +46,9 @@ const field = (label, input) => el("div", { class: "field" }, el("label", { for:
 /** @param {Chat} chat @param {string} query @returns the words and filters of a search, as the search has them */
 function queryFields(chat, query) {
   const chosen = parse(query);
-  const hint = say("A message needs all words. For any of them, put commas, lines or OR between.");
+  const hint = say(
+    "Commas, lines or OR between words find any of them. Without these, a message must contain all words.",
+  );
   const explain = (/** @type {string} */ text) =>
     listAsQuery(text) === text.trim() ? "" : say("Finds: {0}", listAsQuery(text));
   const words = wordListField({ id: "topic-words", label: say("Words"), hint, text: chosen.words }, explain);
