@@ -65,7 +65,7 @@ type StatusPublished struct {
 	SignIn SignInID     `wire:"1"`
 	Status DeviceStatus `wire:"2"`
 
-	// Node is where the browser has an open stream, although it is in no room.
+	// Node has an open stream of the browser. Only a browser that is in no room needs it, to show as connected.
 	Node NodeID `wire:"3" json:",omitempty" since:"v0.7"`
 }
 

@@ -73,6 +73,9 @@ func (c *call) markRoomsAndThreads() error {
 	var move chatcmd.MoveReadMarkers
 	var undo catchUpUndo
 	for _, id := range rooms {
+		if in.KeepUrgent && !canSkipAll(unseen[id], urgent[id]) {
+			continue // the room stays unread
+		}
 		room, _ := st.Room(id)
 		mark := st.Mark(user, id)
 		marker := event.RoomMarker{Room: id, Read: min(in.Rooms[id], room.LastMessage)} // later mentions are not known
@@ -102,6 +105,29 @@ func (c *call) markRoomsAndThreads() error {
 	return answer.JSON(c.w, http.StatusOK, undo)
 }
 
+// keepUnshownUrgent changes a request so that it clears no urgent match from its UnshownFrom on.
+func (c *call) keepUnshownUrgent(read *Read) error {
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	urgent, _, err := c.newMatchesIn(c.front.cfg.Pool.State(), []event.RoomID{room.ID}, true)
+	if err != nil {
+		return err
+	}
+	if !canSkipAll(read.Skipped, urgent[room.ID]) {
+		read.ID = min(read.ID, read.UnshownFrom-1)
+	}
+	wasShown := func(id uint64) bool { return id < read.UnshownFrom || slices.Contains(read.Seen, id) }
+	read.Skipped = skippable(read.ID, read.Skipped, slices.DeleteFunc(urgent[room.ID], wasShown))
+	return nil
+}
+
+// canSkipAll reports whether a mark can skip all of some ids. A full list may be the newest part of a longer one.
+func canSkipAll(lists ...[]uint64) bool {
+	return len(slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))) < chat.MaxSkipped
+}
+
 // skippable returns the ids up to a read marker, as many as a mark can skip: the mentions, and the newest others.
 func skippable(upTo uint64, mentioning, others []uint64) []uint64 {
 	isLater := func(id uint64) bool { return id > upTo }
@@ -115,8 +141,8 @@ func skippable(upTo uint64, mentioning, others []uint64) []uint64 {
 	return ids
 }
 
-// newMatchesIn returns the new matches that a catch-up has to know: the urgent ones if it keeps them, and for its undo
-// all those of the rooms outside the user's list, where nothing else is unread.
+// newMatchesIn searches some rooms for new matches. With keepUrgent it finds the urgent ones, or refuses. all also has
+// the other matches in rooms outside the user's list: an undo needs them, because nothing else is unread there.
 func (c *call) newMatchesIn(st *chat.State, rooms []event.RoomID, keepUrgent bool,
 ) (urgent, all mentions.Found, err error) {
 	visited := slices.DeleteFunc(slices.Clone(rooms), func(id event.RoomID) bool {
@@ -135,8 +161,8 @@ func (c *call) newMatchesIn(st *chat.State, rooms []event.RoomID, keepUrgent boo
 		cancel()
 		if err != nil && isKept {
 			c.front.cfg.Logger.Info("the urgent messages of a user cannot be found", slog.String("error", err.Error()))
-			return nil, nil, chat.Refuse(chat.CodeUnavailable,
-				"nothing was marked as read, because the search cannot tell yet which messages are urgent: try again")
+			return nil, nil, chat.Refuse(chat.CodeUnavailable, "nothing was marked as read, because the search is "+
+				"still catching up and could miss urgent messages: try again in a moment")
 		}
 		for room, ids := range found {
 			all[room] = append(all[room], ids...)

@@ -2,7 +2,6 @@ package browser
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -34,12 +33,19 @@ func (f *Front) announceStreams(now time.Time) {
 		if f.cfg.Admission.Wait(ctx, admission.Join, 1, admission.Forever) != nil {
 			return
 		}
-		f.mu.Lock()
-		if d.listening > 0 && d.leaving == nil && !f.closed {
+		f.mu.Lock() // the browser may have entered a room during the wait
+		if d.listening > 0 && d.leaving == nil && !f.closed && !d.isKnownToBeConnected(f.cfg.Pool.State()) {
 			f.publishStream(d, true)
 		}
 		f.mu.Unlock()
 	}
+}
+
+// checkStreamSoon is called when a new stream has joined its rooms. A page without any gets a moment to enter one.
+func (f *Front) checkStreamSoon(d *device) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	d.nextCheck = time.Now().Add(afterwards)
 }
 
 func (f *Front) streamsToCheck(now time.Time) (due []*device) {
@@ -60,11 +66,19 @@ func (d *device) isKnownToBeConnected(st *chat.State) bool {
 	return !exists || st.HasStream(&in) || st.HasSession(d.user, func(e event.Endpoint) bool { return e == d.endpoint })
 }
 
-// publishStream says whether a browser has a stream on this node. The caller holds the lock.
+// isAnnounced reports whether the log says that a browser has a stream on this node.
+func (f *Front) isAnnounced(st *chat.State, d *device) bool {
+	in, exists := st.SignIn(d.user, d.in.SignIn)
+	return exists && st.Enabled(d.user) && st.HasStream(&in) && in.StreamNode == f.cfg.Node
+}
+
+// publishStream says whether a browser has a stream on this node. If that fails, a later tick tries again. The caller
+// holds the lock.
 func (f *Front) publishStream(d *device, isOpen bool) {
-	d.leaving, d.isAnnounced = make(chan struct{}), true
+	d.leaving = make(chan struct{})
 	command := &chatcmd.PublishStatus{SignIn: d.in.SignIn, OnlyStream: true, HasStream: isOpen}
-	f.cfg.Pool.Submit(chat.Request{Origin: f.origin(d), Command: command}, func(out chat.Outcome, err error) {
+	origin := f.commands.Origin(d.user, d.endpoint) // without Proven: the rule ignores a sign-in that has ended
+	f.cfg.Pool.Submit(chat.Request{Origin: origin, Command: command}, func(out chat.Outcome, err error) {
 		if err != nil {
 			f.cfg.Logger.Debug("the presence of a browser cannot be published", slog.String("error", err.Error()))
 		}
@@ -72,15 +86,15 @@ func (f *Front) publishStream(d *device, isOpen bool) {
 		defer f.mu.Unlock()
 		close(d.leaving)
 		d.leaving, d.left = nil, max(d.left, out.Offset)
-		d.isAnnounced = isOpen || errors.Is(err, chat.ErrUnavailable) // then the next tick tries again
 	})
 }
 
-// withdrawStreams ends what a drain has left: the announced streams of browsers that were in rooms too.
+// withdrawStreams tells the pool that the announced streams have ended. A drain calls it after ending the sessions.
 func (f *Front) withdrawStreams(ctx context.Context, all []*device) {
+	st := f.cfg.Pool.State()
 	f.mu.Lock()
 	for _, d := range all {
-		if d.isAnnounced && d.leaving == nil {
+		if d.leaving == nil && f.isAnnounced(st, d) {
 			f.publishStream(d, false)
 		}
 	}

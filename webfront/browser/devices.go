@@ -12,6 +12,7 @@ import (
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
 )
 
 const (
@@ -39,9 +40,7 @@ type device struct {
 	deaf      time.Time     // since when it has sessions but does not listen
 	leaving   chan struct{} // open while its sessions are being ended, or its stream is being published; nil afterwards
 	left      event.Offset  // where that was done last
-
-	isAnnounced bool      // the log may say that it has a stream on this node
-	nextCheck   time.Time // of whether the log shows it as connected
+	nextCheck time.Time     // when to look whether the log shows it as connected
 }
 
 // ended reports whether the sign-in of a device has ended or is suspended in a state.
@@ -99,8 +98,8 @@ func (f *Front) attend(d *device) error {
 		return r
 	}
 	d.listening++
-	d.nextCheck = time.Now().Add(afterwards) // most pages enter a room by then
-	d.busy++                                 // a stream outlasts its handler
+	d.nextCheck = time.Now().Add(commands.AnswerWithin) // a stream that is still joining its rooms needs no event
+	d.busy++                                            // a stream outlasts its handler
 	f.streams[d.user]++
 	delete(f.idle, d)
 	return nil
@@ -134,11 +133,14 @@ func (f *Front) endIdle(now time.Time) {
 	all := slices.DeleteFunc(slices.Collect(maps.Keys(f.idle)), func(d *device) bool { return !due(d) })
 	f.mu.Unlock()
 	for _, d := range all {
-		rooms := 0
-		for range f.cfg.Pool.State().SessionsOf(d.user) {
-			rooms++
+		st, events := f.cfg.Pool.State(), 0
+		for range st.SessionsOf(d.user) {
+			events++
 		}
-		if rooms > 0 && f.cfg.Admission.Wait(ctx, admission.Leave, rooms, admission.Forever) != nil {
+		if f.isAnnounced(st, d) {
+			events++
+		}
+		if events > 0 && f.cfg.Admission.Wait(ctx, admission.Leave, events, admission.Forever) != nil {
 			return
 		}
 		f.mu.Lock()
@@ -163,7 +165,7 @@ func (f *Front) endSessions(d *device, reason event.PartReason) {
 		}
 	}
 	if len(rooms) == 0 {
-		if d.isAnnounced {
+		if f.isAnnounced(st, d) {
 			f.publishStream(d, false)
 		} else if d.busy == 0 {
 			delete(f.devices, d.key)

@@ -35,12 +35,21 @@ type Read struct {
 	Skipped []uint64 `json:"skipped,omitempty"` // as in Room
 	Visit   bool     `json:"visit,omitempty"`   // the user does not join the room by it
 	Seen    []uint64 `json:"seen,omitempty"`    // ids after ID that were in view; they are added to those of Room
+
+	// UnshownFrom is the first id that the client may not have shown. From there on, urgent matches stay new unless
+	// they are in Seen. A client sends it while it does not know all urgent matches.
+	UnshownFrom uint64 `json:"unshown_from,omitempty"`
 }
 
 func (c *call) markRead() error {
 	var in Read
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
+	}
+	if in.UnshownFrom > 0 {
+		if err := c.keepUnshownUrgent(&in); err != nil {
+			return err
+		}
 	}
 	change := &chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped}
 	if in.Visit {

@@ -76,6 +76,7 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	if err != nil {
 		return nil, nil, err
 	}
+	f.checkStreamSoon(c.device)
 	endIfSilent(c.r)
 	l, st := f.hub.Listen(&c.device.in, c.tab())
 	f.cfg.Metrics.streamsOf(c.device.in.Door).Inc()

@@ -133,7 +133,13 @@ func TestSlowSearchStillGivesACount(t *testing.T) {
 	bob.saveTopicFeed("bonds", "bond")
 	alice.says(h.rooms["Lobby"], "bond")
 	indexed.timeOver.Store(true)
-	bob.withTopicFeeds().wantCounts(map[string]int{"bonds": 1})
+	live := bob.withTopicFeeds()
+	live.wantCounts(map[string]int{"bonds": 1})
+	if !live.fresh["bonds"].More {
+		t.Error("the tab takes the matches of a search that has stopped early for all")
+	}
+	bob.ask("POST", "/me/topic-feeds/bonds/seen", body{"up_to": h.State().Offset()}, nil, 204)
+	live.until("no further matches", func() bool { return !live.fresh["bonds"].More })
 }
 
 func TestTopicFeedMatchesBeginningsOfWords(t *testing.T) {

@@ -149,6 +149,38 @@ func TestCatchUpKeepsUrgentMatchesAndIncludesTopicFeeds(t *testing.T) {
 	live.wantNew("important", lobby, stop)
 }
 
+func TestReadMarkerKeepsUrgentMatchesThatTheTabDoesNotKnow(t *testing.T) {
+	h, indexed := newIndexedHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	path := "/rooms/" + string(lobby) + "/read"
+	alertOften := func(times int) (last uint64) {
+		for range times {
+			h.Advance(time.Second) // the limit on posts allows it
+			last = alice.alerts(lobby, "stop all orders")
+		}
+		return last
+	}
+	want := func(when string, read uint64, skipped ...uint64) {
+		t.Helper()
+		if mark := h.State().Mark(accountOf("bob"), lobby); mark.Read != read || !slices.Equal(mark.Skipped, skipped) {
+			t.Errorf("%s, Bob has read up to %d except %d, want %d except %d", when, mark.Read, mark.Skipped, read, skipped)
+		}
+	}
+	jump := Read{ID: alertOften(4), UnshownFrom: 2, Seen: []uint64{3}}
+	indexed.behind.Store(true)
+	bob.ask("PUT", path, jump, nil, 503)
+	want("without the index", 0)
+	indexed.behind.Store(false)
+	bob.ask("PUT", path, jump, nil, 204)
+	want("after a jump", 4, 2, 4)
+
+	last := alertOften(chat.MaxSkipped + 1)
+	bob.ask("PUT", path, Read{ID: last, UnshownFrom: 6, Skipped: []uint64{2, 4}}, nil, 204)
+	want("after a jump over more than a mark can skip", 5, 2, 4)
+	bob.ask("POST", "/catch-up", body{"rooms": body{string(lobby): last}, "keep_urgent": true}, nil, 200)
+	want("after Mark all as read", 5, 2, 4)
+}
+
 func TestLaterMessageHidesNoUrgentNotification(t *testing.T) {
 	h := newHouse(t)
 	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]

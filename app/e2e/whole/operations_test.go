@@ -51,6 +51,8 @@ func init() {
 		{"mark-room", 8, webClient, quick, markRoom},
 		{"follow-thread", 5, webClient, quick, withMessage(followThread)},
 		{"topic-feed", 10, webClient, quick, saveTopicFeed},
+		{"see-topic-feed", 4, webClient, quick, seeTopicFeed},
+		{"catch-up", 6, webClient, quick, withMessage(catchUp)},
 		{"report", 2, webClient, quick, withMessage(reportMessage)},
 		{"preferences", 2, webClient, quick, withMessage(setPreferences)},
 		{"reminder", 3, webClient, quick, withMessage(setReminder)},

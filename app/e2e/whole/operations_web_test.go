@@ -104,15 +104,37 @@ func markRead(w *world, m *message) {
 	p := w.somebodyIn(m.room)
 	request := pick(w.dice, `PUT /rooms/%s/read {"id":%d}`, `POST /read {"rooms":{"%s":%d}}`,
 		`POST /catch-up {"rooms":{"%s":%d},"keep_mentions":true}`)
+	w.allowReadingUpTo(p, m)
+	reply := w.web(p)(request, m.room.id, m.latest)
+	if strings.Contains(request, "catch-up") && reply.OK() && w.dice.oneIn(2) {
+		w.web(p)("POST /catch-up/undo %s", reply.Text)
+	}
+}
+
+// allowReadingUpTo notes that a person asks to mark a room as read up to a message.
+func (w *world) allowReadingUpTo(p *person, m *message) {
 	for _, earlier := range w.messages {
 		if earlier.room == m.room && earlier.id <= m.latest {
 			p.mayBeRead[earlier.versions[0]] = true
 		}
 	}
-	reply := w.web(p)(request, m.room.id, m.latest)
-	if strings.Contains(request, "catch-up") && reply.OK() && w.dice.oneIn(2) {
+}
+
+// catchUp is Mark all as read for one room and the person's own topic feeds.
+func catchUp(w *world, m *message) {
+	p := w.somebodyIn(m.room)
+	w.allowReadingUpTo(p, m)
+	w.pool.AwaitProjections() // it is refused while the search index is behind
+	reply := w.web(p)(`POST /catch-up {"rooms":{%q:%d},"keep_urgent":true,"topic_feeds":{"a":%d,"b":%[3]d}}`,
+		m.room.id, m.latest, w.pool.Head())
+	if reply.OK() && w.dice.oneIn(2) {
 		w.web(p)("POST /catch-up/undo %s", reply.Text)
 	}
+}
+
+func seeTopicFeed(w *world) {
+	id := pick(w.dice, "a", "b", "words", "important")
+	w.web(w.somebody())(`POST /me/topic-feeds/%s/seen {"up_to":%d}`, id, w.pool.Head())
 }
 
 func markRoom(w *world) {

@@ -167,15 +167,8 @@ func compareMentionsWithHistory(w *world, complain complaint) {
 }
 
 func compareTopicFeedsWithSearch(w *world, complain complaint) {
-	type me struct {
-		TopicFeeds []struct {
-			ID, Query string
-			BuiltIn   bool `json:"built_in"`
-		} `json:"topic_feeds"`
-	}
-	type counted struct{ Counts map[string]int }
 	for _, p := range w.online() {
-		for _, feed := range pooltest.Decode[me](w.t, p.browser.Do("GET /me")).TopicFeeds {
+		for _, feed := range w.topicFeedsOf(p) {
 			if feed.BuiltIn {
 				continue
 			}
@@ -188,14 +181,6 @@ func compareTopicFeedsWithSearch(w *world, complain complaint) {
 			matches, found := w.search(p.browser, "topic_feed="+feed.ID), w.search(p.browser, textQuery(feed.Query))
 			if d := differences(w.wordsOfHits(matches.Hits), w.wordsOfHits(found.Hits)); d != "" {
 				complain("a topic feed and its search differ", "%s of %s: %s", feed.Query, p, d)
-			}
-			unseen := slices.DeleteFunc(matches.Hits, func(h hit) bool {
-				return h.Offset <= matches.Seen || h.Message.By.Address == p.address() || h.Message.Importer != nil
-			})
-			if told, _ := lastEvent[counted](p.tab, "topic_counts"); told.Counts[feed.ID] != min(len(unseen), 100) {
-				complain("a topic feed counts other matches than it shows as new",
-					"%s of %s counts %d, and has %v",
-					feed.Query, p, told.Counts[feed.ID], w.wordsOfHits(unseen).sorted())
 			}
 		}
 	}

@@ -56,6 +56,7 @@ var oracles = []oracle{
 	{"threads", atChecks, compareThreadsWithHistory},
 	{"mentions", atChecks, compareMentionsWithHistory},
 	{"topic feeds", atChecks, compareTopicFeedsWithSearch},
+	{newMatchOracle, atChecks, compareNewMatchesWithLists},
 	{"counts", atChecks, compareCountsWithLists},
 	{"compliance search", atChecks, compareComplianceSearch},
 	{fileSearchOracle, atChecks, compareFileSearchWithDownloads},

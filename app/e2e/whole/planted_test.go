@@ -213,9 +213,13 @@ var plantedBugs = append([]plantedBug{
 		Is:      "for len(candidates[room]) > 0 {",
 		Becomes: "for len(candidates[room]) > 0 && !(BUG && len(candidates[room]) == 1) {",
 	}},
-	{"topic feeds", "a topic feed counts other matches than it shows as new", "topic-feed#2 post#9", planted.Bug{
+	{"topic feeds", "a topic feed and its search differ", "topic-feed#2 post#9", planted.Bug{
+		Name: "a topic feed covers no room", File: "webfront/browser/topicfeeds.go",
+		Is: "return reader.Covers(feed, room) }", Becomes: "return !BUG && reader.Covers(feed, room) }",
+	}},
+	{newMatchOracle, matchIsNotNew, "topic-feed#2 post#9", planted.Bug{
 		Name: "a topic feed counts its owner's messages", File: "webfront/browser/internal/pagestream/topicfeeds.go",
-		Is: "if !isOwn {", Becomes: "if BUG || !isOwn {",
+		Is: "if m != nil && !st.Wrote(", Becomes: "if m != nil && BUG || m != nil && !st.Wrote(",
 	}},
 	{"counts", "a room counts other members than it lists", "post#1", planted.Bug{
 		Name: "the total of members omits the asker", File: "webfront/browser/browse.go",

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/url"
 	"slices"
 	"strings"
@@ -170,16 +171,26 @@ func (w *world) wordsOfHistory(v *view, meets func(*shownMessage) bool) wordSet 
 
 func anyMessage(*shownMessage) bool { return true }
 
-// lastEvent decodes the newest event of a type in a stream of the web client.
-func lastEvent[T any](stream *pooltest.Inbox, eventType string) (event T, found bool) {
-	for line := range strings.Lines(stream.Text()) {
-		data, isEvent := strings.CutPrefix(line, "data: ")
-		var next T
-		if isEvent && strings.HasPrefix(data, `{"type":"`+eventType+`"`) && json.Unmarshal([]byte(data), &next) == nil {
-			event, found = next, true
+// eventsOf decodes the events of a type in a stream of the web client.
+func eventsOf[T any](stream *pooltest.Inbox, eventType string) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		for line := range strings.Lines(stream.Text()) {
+			data, hasType := strings.CutPrefix(line, "data: ")
+			hasType = hasType && strings.HasPrefix(data, `{"type":"`+eventType+`"`)
+			var event T
+			if hasType && json.Unmarshal([]byte(data), &event) == nil && !yield(event) {
+				return
+			}
 		}
 	}
-	return event, found
+}
+
+// lastEvent returns the newest of eventsOf.
+func lastEvent[T any](stream *pooltest.Inbox, eventType string) (last T, found bool) {
+	for event := range eventsOf[T](stream, eventType) {
+		last, found = event, true
+	}
+	return last, found
 }
 
 // firstEvent opens another tab of a person's browser until it has got an event of a type.

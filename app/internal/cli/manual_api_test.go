@@ -125,7 +125,9 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/me/sections/{id}", purpose: "Remove it", unsent: true},
 	{route: "PUT /chat/v1/me/topic-feeds/{id}", unsent: true,
 		purpose: "Create a topic feed with `name`, `query`, `time_zone` and `notify`. " +
-			"`/messages?topic_feed=ID` has its pages, and `/events?topic_feeds=1` its counts and matches"},
+			"`/messages?topic_feed=ID` has its pages, `before` or `after` an offset. " +
+			"With `seen=OFFSET`, `new_after` says where the new matches after that offset begin. " +
+			"`/events?topic_feeds=1` has its counts and matches"},
 	{route: "PATCH /chat/v1/me/topic-feeds/{id}", unsent: true,
 		purpose: "Change these, or move it `before` another. The built-in `words` and `important` take only `notify`"},
 	{route: "DELETE /chat/v1/me/topic-feeds/{id}", purpose: "Remove it", unsent: true},
@@ -197,10 +199,11 @@ var pageExamples = []example{
 			"Days are those of `time_zone`, such as `Europe/Berlin`, or else of `utc_offset`, in minutes"},
 	{route: "PUT /chat/v1/rooms/{room}/read", body: `{"id":1}`,
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
-			"That joins the room, unless `visit` is true"},
+			"That joins the room, unless `visit` is true. `unshown_from` [keeps urgent matches](unread.md)"},
 	{route: "POST /chat/v1/read", purpose: "The same for up to 1,000 `rooms`, each id with that of a message", body: `{"rooms":{}}`},
 	{route: "POST /chat/v1/catch-up", body: `{"rooms":{},"keep_mentions":true}`,
-		purpose: "The same with their threads. The answer says what was unread"},
+		purpose: "The same with their threads. `keep_urgent` also keeps [urgent matches](unread.md), " +
+			"and `topic_feeds` has new positions by id. The answer says what was unread"},
 	{route: "POST /chat/v1/catch-up/undo", purpose: "Make unread again what that answer names", body: `{}`},
 	{route: "GET /chat/v1/mentions", purpose: "The unread and the newest messages that mention the user"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},

@@ -39,8 +39,14 @@ func NewCounter(index Index, logger *slog.Logger) *Counter {
 	return &Counter{index: index, logger: logger, turn: make(chan struct{}, 1)}
 }
 
-// Missed has new matches by Feed.Version: enough to fill an Unseen.
-type Missed map[uint64][]search.Hit
+// Missed has the new matches of topic feeds, by Feed.Version.
+type Missed map[uint64]Newest
+
+// Newest has the newest of the new matches of a topic feed: enough to fill an Unseen.
+type Newest struct {
+	Hits        []search.Hit
+	UnknownUpTo event.Offset // the search has stopped early, so there may be others up to here; 0: there are none
+}
 
 // Find returns the new matches up to the present state at least. While the index is behind or busy, it tries again
 // until ctx ends, and returns nil then.
@@ -66,35 +72,39 @@ func (c *Counter) fill(ctx context.Context, missed Missed, user event.Principal,
 		if _, done := missed[feed.Version]; done {
 			continue
 		}
-		hits, err := c.search(ctx, user, feed, asOf)
+		newest, err := c.search(ctx, user, feed, asOf)
 		if err != nil {
 			return err
 		}
-		missed[feed.Version] = hits
+		missed[feed.Version] = newest
 	}
 	return nil
 }
 
 // search waits for its turn. If its time is over, it returns the newest matches: another try would get no further.
 func (c *Counter) search(ctx context.Context, user event.Principal, feed *Feed, asOf event.Offset,
-) ([]search.Hit, error) {
+) (Newest, error) {
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return Newest{}, ctx.Err()
 	}
 	reader := ReaderOf(c.index.State(), user)
 	hits, err := c.newMatches(ctx, reader, feed, asOf, maxKept+1)
 	if part := (*gate.Incomplete)(nil); errors.As(err, &part) && !part.Behind {
 		c.logger.Info("the search for a topic feed has taken too long, so its count may be too low")
-		return hits, nil
+	} else if err != nil || len(hits) <= maxKept {
+		return Newest{Hits: hits}, err
 	}
-	return hits, err
+	if len(hits) > 0 {
+		asOf = hits[len(hits)-1].Offset - 1
+	}
+	return Newest{Hits: hits, UnknownUpTo: asOf}, nil
 }
 
 // InRooms returns the ids of the new matches of a topic feed in some rooms, the newest first. Unlike Find, it does not
-// wait for other searches, and fails if the index is behind or too slow.
+// wait for the counts of other users. It fails if the index is too slow, or still behind after a search's usual wait.
 func (c *Counter) InRooms(ctx context.Context, reader *Reader, feed *Feed, rooms []event.RoomID,
 ) (map[event.RoomID][]uint64, error) {
 	isOther := func(room event.RoomID) bool {

@@ -25,6 +25,7 @@ type Unseen struct {
 	matches   []Match      // oldest first
 	droppedTo event.Offset // there may be others up to here; 0: there are none
 	searching bool         // for those others
+	unknownTo event.Offset // the last search has not looked at the offsets up to here
 	changes   uint64
 }
 
@@ -54,11 +55,14 @@ func (u *Unseen) Prune(seen event.Offset, isOver func(search.Hit) bool) (needsSe
 		needsSearch, u.droppedTo = u.droppedTo > seen, 0
 	}
 	u.searching = u.searching || needsSearch
+	if u.unknownTo <= seen {
+		u.unknownTo = 0
+	}
 	return needsSearch
 }
 
 // Searched notes that the result of a search has been added.
-func (u *Unseen) Searched() { u.searching = false }
+func (u *Unseen) Searched(result Newest) { u.searching, u.unknownTo = false, result.UnknownUpTo }
 
 // Count returns the number of new matches, up to 100.
 func (u *Unseen) Count() int { return min(len(u.matches), maxCount) }
@@ -67,7 +71,7 @@ func (u *Unseen) Count() int { return min(len(u.matches), maxCount) }
 func (u *Unseen) Matches() []Match { return u.matches }
 
 // HasMore reports whether there may be further new matches.
-func (u *Unseen) HasMore() bool { return u.droppedTo != 0 || u.searching }
+func (u *Unseen) HasMore() bool { return u.droppedTo != 0 || u.unknownTo != 0 || u.searching }
 
 // Changes returns a number that grows whenever Matches changes.
 func (u *Unseen) Changes() uint64 { return u.changes }

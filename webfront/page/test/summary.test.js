@@ -96,6 +96,19 @@ test("while the server counts, the read marker passes nothing that the room has 
   assert.deepEqual(await jumped.sent(), { id: 50, skipped: [7, 20] });
 });
 
+test("while the stream does not name all urgent matches, the server keeps those that a jump passes", async () => {
+  const { state, marks, count, sent, lobby } = desk({ last: 50, read: 10 });
+  state.me.format_07 = true;
+  count({ important: { lobby: [40, 50] } }, { more: true });
+  marks.read(lobby, 12);
+  assert.deepEqual(await sent(), { id: 12 });
+  marks.skip(lobby);
+  marks.saw("lobby", [50]);
+  assert.deepEqual(await sent(), { id: 50, skipped: [40], seen: [50], unshown_from: 13 });
+  count({ important: { lobby: [20, 40] } });
+  assert.deepEqual(state.urgentIn("lobby"), [20, 40]);
+});
+
 test("an urgent message stays in view while a new stream counts, and goes if that does not find it", () => {
   const { state, marks, count, lobby } = desk({ last: 5 });
   count({ important: { lobby: [2] } });

@@ -16,7 +16,7 @@ import (
 // NewMatches are those of one topic feed, at most the newest 120.
 type NewMatches struct {
 	Seen   event.Offset `json:"seen,omitempty"`   // the position: no match up to this offset is new
-	Urgent bool         `json:"urgent,omitempty"` // they are
+	Urgent bool         `json:"urgent,omitempty"` // the matches are urgent
 	More   bool         `json:"more,omitempty"`   // there may be older ones
 	// Rooms has for each match its id, its offset, and 1 if it is a folded reply or a correction, otherwise 0.
 	Rooms map[event.RoomID][][3]uint64 `json:"rooms,omitempty"`
@@ -125,7 +125,7 @@ func (p *Stream) pruneDigest(st *chat.State, d *hub.Digest) {
 	})
 }
 
-// prune forgets the matches up to the positions of their topic feeds, and those that are over.
+// prune forgets the matches up to the positions of their topic feeds, and those for which isOver returns true.
 func (p *Stream) prune(st *chat.State, isOver func(*topicfeeds.Feed, search.Hit) bool) {
 	live := p.live
 	for _, feed := range live.feeds {

@@ -157,10 +157,10 @@ func (p *Stream) takeCount(st *chat.State) {
 	missed, reader := <-live.counting, topicfeeds.ReaderOf(st, p.user)
 	live.counting = nil
 	for _, feed := range live.feeds {
-		for _, hit := range missed[feed.Version] {
+		for _, hit := range missed[feed.Version].Hits {
 			p.addIfNew(st, reader, feed, hit, p.lookUp(st, hit))
 		}
-		live.unseen[feed.Version].Searched()
+		live.unseen[feed.Version].Searched(missed[feed.Version])
 	}
 	live.hasCounted = live.hasCounted || live.lookUpErr == nil
 }

@@ -32,7 +32,7 @@ export class Marks {
   #late = new Map();
   /** @type {Map<string, number>} the newest message of each room that the stream has told of */
   #streamed = new Map();
-  /** @type {Map<string, number>} while the server counts new matches: where each read marker has to wait */
+  /** @type {Map<string, number>} while this tab does not know all urgent matches: the first message that each room has not shown */
   #firstUnshown = new Map();
   /** @type {Map<string, number>} the read markers of the rooms that are not the user's */
   #visited = new Map();
@@ -73,7 +73,7 @@ export class Marks {
     if (room.id === this.held) {
       this.held = "";
     }
-    if (this.state.matches.counting) {
+    if (this.state.matches.counting || this.state.matches.lacksUrgent) {
       this.#waitBefore(room.id, room.read + 1);
     }
     this.read(room, room.last);
@@ -202,12 +202,15 @@ export class Marks {
       const room = rooms.get(id);
       const isKept = outOfLine || room?.visitor || room?.skipped?.includes(message) || matches.in(id).includes(message);
       const isPassed = this.#told.has(id) && !isKept && room !== undefined && message <= this.#reportable(room);
-      return isPassed || Boolean(this.#seen.get(id)?.has(message));
+      return (
+        (isPassed && message < (this.#firstUnshown.get(id) ?? Infinity)) || Boolean(this.#seen.get(id)?.has(message))
+      );
     });
     if (wasCounting && !matches.counting) {
-      const held = [...this.#firstUnshown.keys()].filter((id) => this.#told.has(id));
+      this.#firstUnshown.forEach((_, id) => this.#told.has(id) && this.tell(id));
+    }
+    if (!matches.counting && !matches.lacksUrgent) {
       this.#firstUnshown.clear();
-      held.forEach((id) => this.tell(id));
     }
   }
 
@@ -230,7 +233,14 @@ export class Marks {
       return this.#visited.get(room.id) ?? 0;
     }
     const streamed = room.folds ? (this.#streamed.get(room.id) ?? Infinity) : Infinity;
-    return Math.min(room.read, streamed, (this.#firstUnshown.get(room.id) ?? Infinity) - 1);
+    const waitsBefore = (this.state.matches.counting && this.#firstUnshown.get(room.id)) || Infinity;
+    return Math.min(room.read, streamed, waitsBefore - 1);
+  }
+
+  /** @param {Room} room @returns the id from which the server has to keep urgent matches; Infinity: this tab can */
+  #unshownFrom(room) {
+    const first = Math.min(this.#firstUnshown.get(room.id) ?? Infinity, room.folded?.[0]?.[0] ?? Infinity);
+    return !this.state.me.format_07 || !this.state.matches.lacksUrgent ? Infinity : room.visitor ? 1 : first;
   }
 
   /**
@@ -267,7 +277,8 @@ export class Marks {
     const upTo = room ? this.#reportable(room) : 0;
     const skipped = this.#skipped(id, upTo);
     const told = [upTo, ...skipped].join(" ");
-    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > upTo);
+    const unshown = room ? this.#unshownFrom(room) : Infinity;
+    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > upTo || message >= unshown);
     if (!room || (told === m.told && seen.length === 0)) {
       return;
     }
@@ -285,6 +296,7 @@ export class Marks {
       ...(skipped.length > 0 && { skipped }),
       ...(seen.length > 0 && { seen: [...new Set(seen)].sort((a, b) => a - b).slice(-maxSeen) }),
       ...(room.visitor && { visit: true }),
+      ...(unshown <= upTo && { unshown_from: unshown }),
     };
     m.sent = ask("PUT", roomPath(id) + "/read", read, { keepalive: true }).catch((e) => {
       m.told = "";

@@ -26,6 +26,11 @@ export class NewMatches {
     return !this.counting && ![...this.#feeds.values()].some((feed) => feed.more);
   }
 
+  /** lacksUrgent reports whether there may be more urgent matches than the stream names. */
+  get lacksUrgent() {
+    return [...this.#feeds.values()].some((feed) => feed.urgent && feed.more);
+  }
+
   /**
    * take replaces the matches of some topic feeds. While the server is counting, those of an earlier stream stay.
    * @param {Record<string, ToldFeed>} changed @param {boolean} counting
