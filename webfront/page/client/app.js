@@ -3,10 +3,8 @@
 import { wear } from "./account/account.js";
 import { Chat } from "./shell/chat.js";
 import { Connection } from "./server/connection.js";
-import { followLink } from "./signin/firstpassword.js";
 import { markTab } from "./shell/frame.js";
 import { linkedPlace } from "./shell/navigation.js";
-import { acceptNotice } from "./signin/monitoringnotice.js";
 import { offer, signIn } from "./signin/signin.js";
 import { reportLanguage } from "./account/maillanguage.js";
 import { saveAskedName } from "./signin/ownname.js";
@@ -29,9 +27,12 @@ const signedInKey = "parley signed in";
 const showOffline = async () =>
   (await import("./offline/offline.js")).showOffline(localStorage.getItem(signedInKey) ?? "");
 
+const passwordLink = /^#password=(.+)/u.exec(location.hash)?.[1];
+const linkProblem = passwordLink ? await (await import("./signin/firstpassword.js")).followLink(passwordLink) : "";
+
 /** @type {Chat | undefined} */
 let chat;
-for (let why = await followLink(), last = ""; ; ) {
+for (let why = linkProblem, last = ""; ; ) {
   const afterRestore = why === restored;
   const how = await offer(showOffline);
   if (!how.me) {
@@ -54,6 +55,7 @@ for (let why = await followLink(), last = ""; ; ) {
     continue;
   }
   if (me.must_accept_notice) {
+    const { acceptNotice } = await import("./signin/monitoringnotice.js");
     await acceptNotice(me);
     why = "";
     last = me.address;

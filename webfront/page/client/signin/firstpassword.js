@@ -6,14 +6,11 @@ import { askName } from "./ownname.js";
 import { say } from "../languages/words.js";
 
 /**
- * followLink returns when the password is set, or at once if the address of the page is no such link.
+ * followLink returns when the password is set, or the link is refused.
+ * @param {string} link its secret
  * @returns {Promise<string>} why the link does not work, for the sign-in
  */
-export async function followLink() {
-  const link = /^#password=(.+)/u.exec(location.hash)?.[1];
-  if (!link) {
-    return "";
-  }
+export async function followLink(link) {
   const why = (/** @type {unknown} */ e) =>
     e instanceof Refusal && e.status === 404
       ? say("This link has been used or has expired. Ask an administrator for a new one.")
