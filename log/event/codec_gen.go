@@ -2171,7 +2171,7 @@ func (m *SigningKeyRotated) code(c *wire.Coder) {
 func (m *StatusPublished) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.SignIn)
 	c.Sub(2, m.Status.Code)
-	wire.Str(c, 3, &m.Node)
+	wire.Str(c, 3, &m.StreamNode)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -65,8 +65,8 @@ type StatusPublished struct {
 	SignIn SignInID     `wire:"1"`
 	Status DeviceStatus `wire:"2"`
 
-	// Node has an open stream of the browser. Only a browser that is in no room needs it, to show as connected.
-	Node NodeID `wire:"3" json:",omitempty" since:"v0.7"`
+	// StreamNode has an open stream of the browser. With it, a browser that is in no room shows as connected.
+	StreamNode NodeID `wire:"3" json:",omitempty" since:"v0.7"`
 }
 
 func (*StatusPublished) traits() KindTraits {

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -313,6 +314,30 @@ func TestEveryKindIsCovered(t *testing.T) {
 	for k := range event.Kind(1000) {
 		if name := k.String(); !strings.HasPrefix(name, "kind_") && !covered[k] {
 			t.Errorf("no test has %s", name)
+		}
+	}
+}
+
+// An eDiscovery export refuses a line with two values for a name, as when an event has a field Node.
+func TestNoFieldHasTheNameOfAnEnvelopeField(t *testing.T) {
+	for _, kind := range event.Kinds() {
+		ev := event.New(kind)
+		for _, field := range reflect.ValueOf(ev).Elem().Fields() {
+			if field.Kind() == reflect.String && field.CanSet() {
+				field.SetString("x") // an empty one may be omitted
+			}
+		}
+		l := newLine()
+		l.add("first", true) // a line is never empty
+		l.fields(ev, false)
+		var own map[string]any
+		if err := json.Unmarshal(l.end(), &own); err != nil {
+			t.Fatalf("%s: %v", kind, err)
+		}
+		for _, name := range []string{"offset", "at", "kind", "by", "room", "node", "command", "chain"} {
+			if _, isTaken := own[name]; isTaken {
+				t.Errorf("%s has a field %q", kind, name)
+			}
 		}
 	}
 }

@@ -158,8 +158,8 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 		}
 	case *event.StatusPublished:
 		if in, ok := s.SignIn(e.By, v.SignIn); ok {
-			in.Status, in.StreamNode, in.StreamSince = v.Status, v.Node, 0
-			if v.Node != "" {
+			in.Status, in.StreamNode, in.StreamSince = v.Status, v.StreamNode, 0
+			if v.StreamNode != "" {
 				in.StreamSince = e.Offset
 			}
 			s.signIns.Put(save, &in)

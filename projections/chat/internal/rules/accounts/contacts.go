@@ -176,7 +176,7 @@ func (d Decider) PublishStatus(c *chatcmd.PublishStatus) (rules.Decision, error)
 			status.Chosen = ""
 		}
 		if status != in.Status {
-			published := &event.StatusPublished{SignIn: in.SignIn, Status: status, Node: d.streamNode(&in)}
+			published := &event.StatusPublished{SignIn: in.SignIn, Status: status, StreamNode: d.streamNode(&in)}
 			out.Events = append(out.Events, d.Draft("", published))
 		}
 	}
@@ -199,7 +199,7 @@ func (d Decider) publishStream(in *state.SignedIn, isOpen bool) (rules.Decision,
 	published := &event.StatusPublished{SignIn: in.SignIn, Status: in.Status}
 	switch node := d.streamNode(in); {
 	case isOpen && node == "":
-		published.Node = d.Node
+		published.StreamNode = d.Node
 	case isOpen || node != d.Node:
 		return rules.Decision{}, nil
 	}
