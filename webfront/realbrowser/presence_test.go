@@ -49,7 +49,7 @@ func TestPresence(t *testing.T) {
 		dave.account("Do not disturb")
 		dave.click(`//label[contains(., "For 2 hours")]/input`)
 		dave.answer("Save")
-		dave.find(`//nav/footer` + dot("dave", "Do not disturb"))
+		dave.find(`//nav/*[@class="entry account"]` + dot("dave", "Do not disturb"))
 		alice.find(header + dot("dave", "Do not disturb"))
 		dave.account("Do not disturb")
 		dave.click(`//label[contains(., "Off")]/input`)
