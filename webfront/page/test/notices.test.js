@@ -16,7 +16,7 @@ function android(registration) {
       throw new TypeError("Illegal constructor");
     }
   }
-  Object.assign(globalThis, { Notification, document: { hidden: true } });
+  Object.assign(globalThis, { Notification, document: { hidden: true, documentElement: { lang: "en" } } });
   navigator.serviceWorker = registration && {
     register: async () => {},
     ready: registration,
@@ -24,7 +24,7 @@ function android(registration) {
     startMessages() {},
   };
   const state = { me: bob, rooms: new Map([["lobby", room()]]), mentions: new Map() };
-  const chat = { state, conversation: { showsNewest: false }, drafts: { read: () => null, write() {} } };
+  const chat = { state, drafts: { read: () => null, write() {} } };
   const notices = new Notices(chat, new AbortController().signal);
   const notify = (id) => notices.notify({ room: "lobby", messages: [id], people: [bob], reason: "word" });
   return { browser, notices, notify };

@@ -41,7 +41,7 @@ test("an urgent message counts once, also outside the list of rooms, and ordinar
   lobby.read = 0;
   state.mentions.set("lobby", [2]);
   count({ important: { lobby: [2, 3] }, words: { lobby: [3], far: [7] }, bonds: { lobby: [5], elsewhere: [4] } });
-  state.dueReminders = [{ room: "lobby", message: 1 }];
+  state.me.preferences = { reminders: [{ room: "lobby", message: 1, at: new Date(Date.now() - 1).toISOString() }] };
   const { badge, important, mentions, saved, allUnread } = summarize(state);
   assert.deepEqual([badge, important.urgent, mentions.urgent, saved.urgent, allUnread.urgent], [4, 2, 1, 1, 3]);
   assert.deepEqual(roomCounts(state, lobby), { unread: 9, urgent: 2, due: 2, mentions: 1 });
@@ -107,6 +107,27 @@ test("while the stream does not name all urgent matches, the server keeps those 
   assert.deepEqual(await sent(), { id: 50, skipped: [40], seen: [50], unshown_from: 13 });
   count({ important: { lobby: [20, 40] } });
   assert.deepEqual(state.urgentIn("lobby"), [20, 40]);
+});
+
+test("a folded reply that the stream has not named stays skipped until it was in view", async () => {
+  const { state, marks, count, sent, lobby } = desk({ last: 9, folds: true, folded: [[3, 3]] });
+  state.me.format_07 = true;
+  count({ important: { lobby: [9] } }, { more: true });
+  marks.read(lobby, 5);
+  state.setRoom({ ...lobby }); // it forgets the folded replies before the read marker
+  assert.deepEqual(await sent(), { id: 5, unshown_from: 3 });
+  state.setRoom({ ...lobby, skipped: [3] });
+  assert.deepEqual(state.awaitedIn("lobby"), [3, 9]);
+  marks.saw("lobby", [3]);
+  assert.deepEqual([state.awaitedIn("lobby"), await sent()], [[9], { id: 5, seen: [3], unshown_from: 3 }]);
+});
+
+test("a phone's back arrow counts only the urgent messages of the open room", () => {
+  const { state, count } = desk({ last: 9 });
+  state.current = "lobby";
+  assert.equal(summarize(state).elsewhere.unread, 0);
+  count({ important: { lobby: [3] } });
+  assert.equal(summarize(state).elsewhere.due, 1);
 });
 
 test("an urgent message stays in view while a new stream counts, and goes if that does not find it", () => {

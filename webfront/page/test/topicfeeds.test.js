@@ -281,6 +281,19 @@ for (const [what, toldFrom] of [
   });
 }
 
+test("a match that was read in its room is not new, even if the stream names only the newest matches", async () => {
+  const { reader, look } = await opened(new Browser(), 41);
+  reader.state.matches.drop("lobby", (id) => id === 43);
+  assert.deepEqual([look(11, 39), reader.state.matches.of("bonds").more], [39, true]);
+  assert.deepEqual([look(40, 42), reader.state.matches.of("bonds").more], [42, false]);
+  assert.equal(look(44, 45), 45);
+});
+
+test("the position does not pass the gap between the loaded matches and those that the stream names", async () => {
+  const { look } = await opened(new Browser(), 55);
+  assert.equal(look(11, 60), 50);
+});
+
 test("what was seen is reported at once, and then twice a minute", async () => {
   const browser = new Browser();
   const marker = new SeenMarker("bonds");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { State } from "../client/shell/state.js";
-import { due, firstUnreadIds, unread, weight } from "../client/reading/unread.js";
+import { firstUnreadIds, unread } from "../client/reading/unread.js";
 
 const mine = (fields) => room({ may_enter: true, history: true, last_new: fields.last, ...fields });
 
@@ -30,13 +30,6 @@ test("the count is that of the ids that nothing sets aside, however the ranges o
   }
 });
 
-test("in a muted room, and in one that is not the user's, only mentions count", () => {
-  const counted = [{}, { notify: "none" }, { visitor: true }].map((fields) =>
-    weight(mine({ read: 1, last: 6, ...fields }), 2),
-  );
-  assert.deepEqual(counted, [5, 2, 2]);
-});
-
 test("the read position goes back only when the user has marked messages as unread, and a late answer changes nothing", () => {
   const state = new State(alice);
   const after = (fields) => {
@@ -48,9 +41,4 @@ test("the read position goes back only when the user has marked messages as unre
   assert.equal(after({ read: 5, offset: 2 }), 2);
   assert.equal(after({ read: 3, offset: 4, rewinds: 1 }), 6);
   assert.equal(after({ read: 9, offset: 3, visitor: true }), 6);
-});
-
-test("the tab counts what the list shows as numbers", () => {
-  const number = (fields) => due(mine({ last: 9, ...fields }), 2);
-  assert.deepEqual([number({}), number({ direct: true }), number({ direct: true, notify: "none" })], [2, 9, 2]);
 });

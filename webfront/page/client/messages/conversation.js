@@ -102,11 +102,6 @@ export class Conversation {
     atMidnight(() => this.show(), signal);
   }
 
-  /** showsNewest reports whether a message that arrives comes into view. */
-  get showsNewest() {
-    return this.readingList.viewport.atEnd && !this.state.line?.apart;
-  }
-
   /**
    * @param {number | null} target the message of the current room to begin at, null: the first unread one
    * @param {import("../reading/readingplace.js").Place} [place] where the user was before

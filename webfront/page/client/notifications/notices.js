@@ -29,6 +29,12 @@ function claim(task, room, message) {
   });
 }
 
+/** maySound is false before the first click or key, when browsers allow no sound. Another tab may have had one. */
+function maySound() {
+  const { userActivation } = /** @type {{userActivation?: {hasBeenActive: boolean}}} */ (navigator);
+  return userActivation?.hasBeenActive !== false;
+}
+
 /** Notices shows them. */
 export class Notices {
   /** @type {Promise<unknown>} one thing after the other, so that a deletion does not overtake the notification of its message */
@@ -130,9 +136,11 @@ export class Notices {
   notify({ room, messages: [message], people: [by], reason, topic_feed, urgent = reason === "mention" }) {
     const { state, conversation, thread, topicFeeds } = this.chat;
     const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
-    const showsInRoom = conversation.showsNewest && !heard?.in_thread;
-    const inRoom = room === state.current && (showsInRoom || thread.includes(heard));
-    const inView = (inRoom || (topic_feed !== undefined && topic_feed === topicFeeds.watched)) && userIsWatching();
+    const inRoom =
+      room === state.current &&
+      ((conversation.readingList.showsArrivals && !heard?.in_thread) ||
+        (thread.list.showsArrivals && thread.includes(heard)));
+    const inView = inRoom || (topic_feed !== undefined && topic_feed === topicFeeds.watched && userIsWatching());
     const { shows, alerts, sounds } = announcement(
       { urgent, reason, direct: state.rooms.get(room)?.direct },
       { inView, notifications: this.on, sound: this.hasSound },
@@ -141,7 +149,7 @@ export class Notices {
       claim("notice", room, message); // so that no other window notifies of it
       claim("sound", room, message);
     }
-    if (sounds) {
+    if (sounds && maySound()) {
       claim("sound", room, message).then((isFirst) => isFirst && this.playSound());
     }
     if (!shows || this.#last.get(room) === message) {

@@ -7,12 +7,7 @@ const toneLasts = 0.16; // seconds
 let context;
 let silentUntil = 0; // on the clock of the context, so that several messages sound once
 
-/** playSound does nothing until the user has clicked or typed in the page, because browsers allow no sound before. */
 export function playSound() {
-  const { userActivation } = /** @type {{userActivation?: {hasBeenActive: boolean}}} */ (navigator);
-  if (userActivation?.hasBeenActive === false) {
-    return;
-  }
   const audio = (context ??= new AudioContext());
   audio.resume().catch(() => {}); // the next message tries again
   if (audio.currentTime < silentUntil) {

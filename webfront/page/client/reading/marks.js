@@ -32,7 +32,7 @@ export class Marks {
   #late = new Map();
   /** @type {Map<string, number>} the newest message of each room that the stream has told of */
   #streamed = new Map();
-  /** @type {Map<string, number>} while this tab does not know all urgent matches: the first message that each room has not shown */
+  /** @type {Map<string, number>} while urgent matches may be unknown: the first message that each room has not shown */
   #firstUnshown = new Map();
   /** @type {Map<string, number>} the read markers of the rooms that are not the user's */
   #visited = new Map();
@@ -58,6 +58,10 @@ export class Marks {
       return;
     }
     const more = upTo > room.read;
+    const folded = room.folded?.[0]?.[0] ?? Infinity;
+    if (folded <= upTo && this.state.matches.lacksUrgent) {
+      this.#noteUnshown(room.id, folded);
+    }
     room.read = Math.max(room.read, upTo);
     // A visit marks only what saw reports. Elsewhere the first mark tells that what comes later is new.
     if (!room.visitor && (more || (room.read >= room.last && !this.#told.has(room.id)))) {
@@ -74,13 +78,13 @@ export class Marks {
       this.held = "";
     }
     if (this.state.matches.counting || this.state.matches.lacksUrgent) {
-      this.#waitBefore(room.id, room.read + 1);
+      this.#noteUnshown(room.id, room.read + 1);
     }
     this.read(room, room.last);
   }
 
   /** @param {string} id of a room @param {number} message was not shown, and may turn out to be a new match */
-  #waitBefore(id, message) {
+  #noteUnshown(id, message) {
     this.#firstUnshown.set(id, Math.min(this.#firstUnshown.get(id) ?? Infinity, message));
   }
 
@@ -96,6 +100,7 @@ export class Marks {
       this.#visited.set(id, Math.max(this.#visited.get(id) ?? 0, ...passed));
     }
     room.seen = [...(room.seen ?? []), ...messages.filter((m) => m > room.read)];
+    room.skipped &&= room.skipped.filter((m) => !messages.includes(m));
     this.#report(id, messages);
     this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages].slice(-maxRemembered)));
     state.dropMentions(id, (m) => messages.includes(m));
@@ -181,7 +186,7 @@ export class Marks {
   heard(t) {
     if (t.type === "state" && t.me?.topic_feeds) {
       this.state.matches.counting = true;
-      t.rooms?.forEach((r) => r.folded && this.#waitBefore(r.id, r.folded[0][0]));
+      t.rooms?.forEach((r) => r.folded && this.#noteUnshown(r.id, r.folded[0][0]));
     } else if (t.type === "topic_counts") {
       this.#counted(t);
     }
@@ -239,7 +244,7 @@ export class Marks {
 
   /** @param {Room} room @returns the id from which the server has to keep urgent matches; Infinity: this tab can */
   #unshownFrom(room) {
-    const first = Math.min(this.#firstUnshown.get(room.id) ?? Infinity, room.folded?.[0]?.[0] ?? Infinity);
+    const first = this.#firstUnshown.get(room.id) ?? Infinity;
     return !this.state.me.format_07 || !this.state.matches.lacksUrgent ? Infinity : room.visitor ? 1 : first;
   }
 
@@ -250,8 +255,7 @@ export class Marks {
    */
   #skipped(id, upTo = Infinity) {
     const { state } = this;
-    const perhapsNew = state.matches.isComplete ? [] : (state.rooms.get(id)?.skipped ?? []);
-    const byWeight = [state.mentionsIn(id), state.urgentIn(id), perhapsNew, state.awaitedIn(id)].flat();
+    const byWeight = [state.mentionsIn(id), state.urgentIn(id), state.awaitedIn(id)].flat();
     const unseen = [...new Set(byWeight)].filter((m) => m <= upTo && !this.#seen.get(id)?.has(m));
     return unseen.slice(0, maxSeen).sort((a, b) => a - b);
   }

@@ -4,11 +4,12 @@
 /**
  * @typedef {{room: string, message: number, offset: number, outOfLine: boolean}} NewMatch outOfLine: a folded reply
  *   or a correction, which a read marker can pass without showing it
- * @typedef {{seen: number, urgent: boolean, more: boolean, matches: NewMatch[]}} Feed
+ * @typedef {{seen: number, urgent: boolean, more: boolean, namedFrom: number, matches: NewMatch[]}} Feed namedFrom:
+ *   the offset from which matches has all new ones
  * @typedef {object} ToldFeed as the event topic_counts has it
  * @property {number} [seen] the position: an offset up to which no match is new
  * @property {boolean} [urgent] its new matches are
- * @property {boolean} [more] it may have further new matches
+ * @property {boolean} [more] it may have new matches that are older than the named ones
  * @property {Record<string, number[][]>} [rooms] the id, the offset and outOfLine of each new match
  */
 
@@ -48,7 +49,9 @@ export class NewMatches {
       const byOffset = new Map([...((counting && before?.matches) || []), ...told].map((m) => [m.offset, m]));
       const position = Math.max(seen, this.#shownUpTo.get(id) ?? 0);
       const matches = [...byOffset.values()].filter((match) => match.offset > position && !wasShown(match));
-      this.#feeds.set(id, { seen, urgent, more, matches: matches.sort((a, b) => a.offset - b.offset) });
+      matches.sort((a, b) => a.offset - b.offset);
+      const namedFrom = more ? Math.min(...told.map((match) => match.offset)) : 0;
+      this.#feeds.set(id, { seen, urgent, more: namedFrom > position, namedFrom, matches });
     }
     if (this.counting && !counting) {
       this.#feeds.forEach((_, id) => id in changed || this.#feeds.delete(id)); // deleted while the tab was away
@@ -59,7 +62,7 @@ export class NewMatches {
 
   /** @param {string} id of a topic feed @returns {Feed} with its oldest match first */
   of(id) {
-    return this.#feeds.get(id) ?? { seen: 0, urgent: false, more: false, matches: [] };
+    return this.#feeds.get(id) ?? { seen: 0, urgent: false, more: false, namedFrom: 0, matches: [] };
   }
 
   /** @param {string} id of a topic feed @returns the offset up to which none of its matches is new */
@@ -72,6 +75,7 @@ export class NewMatches {
     const feed = this.of(id);
     this.#shownUpTo.set(id, Math.max(this.position(id), offset));
     feed.matches = feed.matches.filter((match) => match.offset > offset);
+    feed.more &&= feed.namedFrom > offset;
     this.#byRoom = null;
   }
 

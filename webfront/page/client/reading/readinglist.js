@@ -124,6 +124,11 @@ export class ReadingList {
     return userIsWatching() && this.viewport.visible && !this.#reader?.covered && !dialogCoversMessages();
   }
 
+  /** showsArrivals reports whether the user sees an entry that arrives now. */
+  get showsArrivals() {
+    return this.watching && this.viewport.atEnd && !this.viewport.partial;
+  }
+
   /** draw shows the reader's entries. What the user reads stays where it is. */
   draw() {
     const reader = this.#reader;

@@ -207,12 +207,12 @@ export class RoomReader {
     const { position } = this;
     const line = this.#line;
     floatDay(this.list.view);
+    this.#seeAwaited(screen?.begun ?? []);
     if (!screen) {
       position.lookAway();
       return;
     }
     position.see(line, screen);
-    this.#seeAwaited(screen.begun);
     const upTo = position.readUpTo(line);
     this.#hasReadOn ||= upTo > line.room.read;
     this.on.read(line.room, upTo);

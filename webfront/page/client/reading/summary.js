@@ -67,7 +67,7 @@ export function summarize(state) {
   const listed = [...state.rooms.values()].filter((room) => state.lists(room));
   const waiting = listed.map((room) => ({ id: room.id, ...roomCounts(state, room) })).filter((one) => one.unread > 0);
   const counted = new Set(waiting.map(({ id }) => id));
-  const others = waiting.filter(({ id }) => id !== state.current);
+  const others = waiting.map((one) => (one.id === state.current ? allUrgent(one.urgent) : one));
   const unlisted = state.matches.rooms.filter((id) => !counted.has(id));
   const saved = allUrgent(state.dueReminders.length);
   const inFeedsOnly = unlisted.map((id) => ({
@@ -86,8 +86,8 @@ export function summarize(state) {
     total,
     /** @type {number | "•"} for the title and the icon: a dot if nothing is due, but something is unread */
     badge: total.due || (total.unread > 0 ? "•" : 0),
-    /** outside the open room, for a phone's back arrow */
-    elsewhere: { ...sum([...others, ...inFeedsOnly, saved]), conversations: others.length },
+    /** for a phone's back arrow. Of the open room, it has only what is urgent: a panel may cover that room */
+    elsewhere: sum([...others, ...inFeedsOnly, saved]),
   };
 }
 

@@ -66,15 +66,3 @@ export function noteRanges(r, kind, ranges) {
 
 /** @param {Room} r */
 export const muted = (r) => r.notify === "none";
-
-/**
- * weight returns how many messages of a room want attention: in a muted one, and in one that is not the user's, only the mentions.
- * @param {Room} r @param {number} mentions that were not in view
- */
-export const weight = (r, mentions) => Math.max(muted(r) ? 0 : unread(r), mentions);
-
-/**
- * due returns the number that a room shows: its mentions, and in a direct conversation all that is unread.
- * @param {Room} r @param {number} mentions that were not in view
- */
-export const due = (r, mentions) => (r.direct ? weight(r, mentions) : mentions);

@@ -77,11 +77,12 @@ export class State {
 
   /**
    * awaitedIn returns the messages that count as seen only once they were in view, even if the read marker has passed
-   * them: the urgent ones, and the other new matches.
+   * them: the urgent ones, and the other new matches. Unless the tab knows all matches, any skipped message may be one.
    * @param {string} room
    */
   awaitedIn(room) {
-    return ascending(this.mentionsIn(room), this.matches.in(room));
+    const perhapsNew = (!this.matches.isComplete && this.rooms.get(room)?.skipped) || [];
+    return ascending(this.mentionsIn(room), [...this.matches.in(room), ...perhapsNew]);
   }
 
   /** unreadReplies is the number of unread replies in the threads that the user follows in their rooms. */

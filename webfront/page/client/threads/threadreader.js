@@ -151,8 +151,8 @@ export class ThreadReader {
     return { above: above + this.unreadEarlier().length, below: below + this.#unreadLater().length, any };
   }
 
-  /** @param {Outlined[]} messages */
-  #markSeen(messages) {
+  /** @param {Outlined[]} messages @param {number[]} [kept] those that stay unseen in the room */
+  #markSeen(messages, kept = []) {
     const { thread, chat } = this;
     const { room } = thread.line;
     if (messages.length === 0) {
@@ -161,7 +161,7 @@ export class ThreadReader {
     const awaited = this.#awaited;
     const ids = messages.flatMap((m) => (m.version && awaited.includes(m.version) ? [m.id, m.version] : [m.id]));
     const folded = idsOf(messages.filter((m) => m.thread_only));
-    const forRoom = ids.filter((id) => !folded.includes(id) || awaited.includes(id));
+    const forRoom = ids.filter((id) => (!folded.includes(id) || awaited.includes(id)) && !kept.includes(id));
     if (forRoom.length > 0) {
       chat.marks.sawInThread(room, forRoom);
     }
@@ -174,18 +174,24 @@ export class ThreadReader {
     setTimeout(() => chat.draw());
   }
 
+  /** skip lets all replies count as read, but not the awaited ones. */
   skip() {
-    this.markAsRead();
+    this.#readAll(this.#awaited);
   }
 
   markAsRead() {
+    this.#readAll([]);
+  }
+
+  /** @param {number[]} kept messages that stay unseen in the room */
+  #readAll(kept) {
     const { chat } = this;
     const { line, root, outline, earlier } = this.thread;
     const later = this.#unreadLater();
     const newest = [...outline, ...this.#repliesOfOthers(), ...later].at(-1);
     this.held = false;
     chat.marks.held = "";
-    this.#markSeen([...this.unreadEarlier(), ...this.#unread(), ...later]);
+    this.#markSeen([...this.unreadEarlier(), ...this.#unread(), ...later], kept);
     const hasEarlier = chat.state.threads.unreadFrom(line.room.id, root) < earlier;
     if (newest && (hasEarlier || later.some((m) => m.thread_only))) {
       chat.threadMarks.markAsRead(line.room.id, root, newest.id); // also those that are not loaded

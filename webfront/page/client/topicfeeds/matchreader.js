@@ -57,9 +57,9 @@ export class MatchReader {
     return Math.max(this.state.matches.position(this.id), this.loader.newAfter);
   }
 
-  /** streamKnowsAll reports whether the stream has named all new matches. */
-  get #streamKnowsAll() {
-    return !this.state.matches.counting && !this.state.matches.of(this.id).more;
+  /** namedFrom is the offset from which the stream has named all new matches. */
+  get #namedFrom() {
+    return this.state.matches.counting ? Infinity : this.state.matches.of(this.id).namedFrom;
   }
 
   /** @param {Match} match */
@@ -67,18 +67,27 @@ export class MatchReader {
     return !isImported(match) && match.hit?.message.by.address !== this.state.me.address;
   }
 
-  /** newOffsets has the new matches, ascending. Unless the stream knows all, it has the loaded ones that may be new. */
+  /** newOffsets has the new matches, ascending: the loaded ones that may be new, and then those that the stream names. */
   get newOffsets() {
-    const after = this.#newAfter;
-    const matches = this.#streamKnowsAll
-      ? this.state.matches.of(this.id).matches
-      : this.loader.list.matches.filter((match) => match.offset > after && this.isIncoming(match));
-    return matches.map((match) => match.offset);
+    const [after, namedFrom] = [this.#newAfter, this.#namedFrom];
+    const unnamed = this.loader.list.matches.filter(
+      (m) => m.offset > after && m.offset < namedFrom && this.isIncoming(m),
+    );
+    const named = this.state.matches.of(this.id).matches.filter((m) => m.offset >= namedFrom);
+    return [...unnamed, ...named].map((match) => match.offset);
   }
 
-  /** lacksFirstNew reports whether a new match can be older than those of newOffsets. */
-  get #lacksFirstNew() {
-    return !this.#streamKnowsAll && !this.loader.hasAllAfter(this.#newAfter);
+  /** knownUpTo is the offset up to which newOffsets lacks no new match. */
+  get #knownUpTo() {
+    const [after, namedFrom] = [this.#newAfter, this.#namedFrom];
+    if (namedFrom <= after + 1) {
+      return Infinity;
+    }
+    if (!this.loader.hasAllAfter(after)) {
+      return after;
+    }
+    const loadedUpTo = this.loader.list.after || Infinity;
+    return loadedUpTo < namedFrom ? loadedUpTo : Infinity;
   }
 
   contents() {
@@ -125,7 +134,8 @@ export class MatchReader {
     const due = this.newOffsets;
     this.#shown = new Set(due.filter((offset) => this.#shown.has(offset) || screen?.ended.includes(offset)));
     const firstUnseen = due.find((offset) => !this.#shown.has(offset)) ?? Infinity;
-    const upTo = this.#lacksFirstNew ? undefined : due.filter((offset) => offset < firstUnseen).at(-1);
+    const knownUpTo = this.#knownUpTo;
+    const upTo = due.filter((offset) => offset < firstUnseen && offset <= knownUpTo).at(-1);
     if (upTo) {
       this.#advance(upTo);
     }
@@ -139,17 +149,14 @@ export class MatchReader {
   #advance(offset) {
     this.state.matches.advance(this.id, offset);
     this.marker.advance(offset);
-    if (this.state.matches.of(this.id).more && this.newOffsets.length === 0 && !this.partial) {
-      this.marker.flush(); // only the server can tell that no more are left
-    }
   }
 
   countUnread() {
-    const { more } = this.state.matches.of(this.id);
+    const { more, namedFrom } = this.state.matches.of(this.id);
     const { above, below } = this.list.countOutOfView(this.newOffsets.filter((offset) => !this.#shown.has(offset)));
     return {
       above: more && !this.loader.list.reachesBackTo(this.#newAfter) ? Infinity : above,
-      below: more && this.partial ? Infinity : below,
+      below: more && this.partial && this.loader.list.after < namedFrom ? Infinity : below,
       any: more || above + below > 0,
     };
   }

@@ -17,8 +17,6 @@ const withForms = (use) => import("./topicfeedforms.js").then(use, () => toast(s
 const countText = (n) => (n > 0 ? say("New matches: {0}", n > 99 ? "99+" : n) : "");
 
 export class TopicFeeds {
-  /** @type {Record<string, number>} new matches, by the id of a topic feed */
-  counts = {};
   watched = ""; // the topic feed whose newest match the user is looking at
   /** @type {import("./topicfeedview.js").Visit | undefined} for Back */
   lastVisit;
@@ -63,11 +61,7 @@ export class TopicFeeds {
 
   /** @param {import("../server/api.js").Told} t is any event of the stream */
   told(t) {
-    if (t.type === "topic_counts") {
-      this.counts = t.counts ?? {};
-    } else if (t.type === "state") {
-      this.counts = {}; // a new stream counts afresh
-    } else if (t.type === "revised" && !this.chat.state.timelines.has(t.room)) {
+    if (t.type === "revised" && !this.chat.state.timelines.has(t.room)) {
       this.chat.notices.changed(t.room, t.messages); // no other event tells of rooms that the tab has not entered
     }
   }

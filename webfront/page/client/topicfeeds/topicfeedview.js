@@ -174,7 +174,7 @@ export class TopicFeedView {
   /** @param {Match[]} matches keep the sign "New" during this visit, unless the user has seen them arrive */
   #markNew(matches) {
     const isNew = new Set(this.reader.newOffsets);
-    const watched = this.list.watching && this.list.viewport.atEnd;
+    const watched = this.list.showsArrivals;
     const getsSign = (/** @type {number} */ offset) => isNew.has(offset) && !(watched && offset > this.loader.asOf);
     if (this.loader.loaded) {
       this.#marked = new Set(matches.map((m) => m.offset).filter((at) => this.#marked.has(at) || getsSign(at)));
