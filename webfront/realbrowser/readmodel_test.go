@@ -3,14 +3,18 @@ package realbrowser
 import (
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 )
 
 var (
 	readSeed  = flag.Uint64("read.seed", 1, "the seed of the model in TestReadState")
-	readSteps = flag.Int("read.steps", 42, "how many steps the model in TestReadState takes")
+	readSteps = flag.Int("read.steps", 48, "how many steps the model in TestReadState takes")
 )
+
+// namedMatches is how many new matches of a topic feed the stream names. A jump in a room keeps only those new.
+const namedMatches = 120
 
 // readModel lets Alice act at random on two devices. A message of Bob may become read only if it was on one of the
 // screens, or if she has asked for it. Steps that are no move of hers must keep her place.
@@ -22,7 +26,9 @@ type readModel struct {
 	skipped map[string]int   // by room: Alice has asked that all messages up to this id count as read
 	folded  map[string][]int // by room: the replies of Bob in the thread of its first message, which Alice follows
 
-	important map[string][]int // by room: Bob's messages with high importance, folded or not
+	devices   []*modelDevice
+	important []modelMessage          // Bob's messages with high importance, folded or not, the oldest first
+	passed    map[string]modelMessage // the answers of lastPassed
 }
 
 // modelDevice is a browser with the sizes that its window can have.
@@ -41,7 +47,17 @@ type modelStep struct {
 }
 
 func (s *readScene) model() {
-	s.alice("PUT", "/me/topic-feeds/long", map[string]string{"name": "Long", "query": "long"}, &struct{}{})
+	earlier := map[string]int{}
+	for room := range s.names {
+		earlier[room] = math.MaxInt32
+	}
+	s.alice("POST", "/catch-up", map[string]any{"rooms": earlier}, &struct{}{}) // the title counts their mentions too
+	for feed, query := range map[string]string{"long": "long", "short": "short gateway"} {
+		s.alice("PUT", "/me/topic-feeds/"+feed, map[string]string{"name": feed, "query": query}, &struct{}{})
+	}
+	for i := range 30 {
+		s.room(fmt.Sprint("empty ", i), 0) // so that the list of rooms scrolls
+	}
 	m := &readModel{
 		readScene: s,
 		random:    rand.New(rand.NewPCG(*readSeed, 0)),
@@ -49,7 +65,7 @@ func (s *readScene) model() {
 		seen:      map[string]bool{},
 		skipped:   map[string]int{},
 		folded:    map[string][]int{},
-		important: map[string][]int{},
+		passed:    map[string]modelMessage{},
 	}
 	for _, room := range m.rooms {
 		m.alice("PUT", threadOf(room), map[string]bool{"following": true}, &struct{}{})
@@ -59,6 +75,7 @@ func (s *readScene) model() {
 		{browser: s.laptop, name: "laptop", sizes: [][2]int{{1280, 800}, {900, 500}, {1440, 1000}}},
 		{browser: s.phone, name: "phone", touch: true, sizes: [][2]int{{390, 844}, {844, 390}}},
 	}
+	m.devices = devices
 	for _, d := range devices {
 		d.device(d.sizes[0][0], d.sizes[0][1], d.touch)
 		d.run(nil, `sessionStorage.setItem("slow", arguments[0])`, 1+m.random.IntN(1<<30))
@@ -78,14 +95,14 @@ func (s *readScene) model() {
 		before := d.showing(d.room)
 		d.t.Logf("seed %d, step %d: %s on the %s, at message %d", *readSeed, i, step.name, d.name, before.first().ID)
 		step.take(d, before)
-		m.check(devices)
-		m.checkUrgent()
+		m.check()
+		m.checkCounts()
 	}
 	for _, d := range devices {
 		d.activate(mentionsLink) // who leaves a room tells the server at once what is read
 		d.atRest()
 	}
-	m.check(devices)
+	m.check()
 	if s.readMarker(m.rooms[0]) == 0 {
 		s.laptop.t.Error("nothing was read")
 	}
@@ -113,6 +130,8 @@ func (m *readModel) shuffledSteps() []modelStep {
 		{"new messages", m.newMessages},
 		{"a jump to the newest", m.toNewest},
 		{"important messages", m.importantMessages},
+		{"an important message behind a panel", m.importantBehindPanel},
+		{"High importance and Back", m.visitImportant},
 		{"Mark all as read and Undo", m.markAllAndUndo},
 		{"an answer on a SIP device", m.answerBySIP},
 	}
@@ -121,21 +140,21 @@ func (m *readModel) shuffledSteps() []modelStep {
 }
 
 // check fails if the server takes a message as read that Alice has neither seen nor skipped.
-func (m *readModel) check(devices []*modelDevice) {
+func (m *readModel) check() {
 	markers, readReplies := map[string]int{}, map[string][]int{}
 	for _, room := range m.rooms {
 		markers[room] = m.readMarker(room) // before the screens are asked, which may show more meanwhile
 		readReplies[room] = m.readReplies(room)
 	}
-	firstNew := m.firstNewMatch("long")
-	for _, d := range devices {
-		for _, key := range d.atRest().Seen {
-			m.seen[key] = true
-		}
-	}
-	for _, id := range m.unseen(m.rooms[0]) {
-		if id < firstNew && !m.seen[fmt.Sprintf("match %s/%d", m.rooms[0], id)] {
-			m.laptop.t.Fatalf("the first new match is %d, but %d was never on a screen", firstNew, id)
+	s := m.stored()
+	m.askScreens()
+	for feed, all := range m.matches() {
+		isNew := s.newMatches(feed)
+		for _, match := range all {
+			mayBeSkipped := len(all) > namedMatches && match.id <= m.skipped[match.room]
+			if !slices.Contains(isNew, match) && !mayBeSkipped && !m.wasShown(match) {
+				m.laptop.t.Fatalf("match %d of the topic feed %s is not new, but was never on a screen", match.id, feed)
+			}
 		}
 	}
 	for room, marker := range markers {
@@ -146,6 +165,15 @@ func (m *readModel) check(devices []*modelDevice) {
 			if !m.seen[fmt.Sprintf("%s/%d", room, id)] {
 				m.laptop.t.Fatalf("reply %d in %s is read, but was never on a screen", id, m.names[room])
 			}
+		}
+	}
+}
+
+// askScreens notes what the devices have shown.
+func (m *readModel) askScreens() {
+	for _, d := range m.devices {
+		for _, key := range d.atRest().Seen {
+			m.seen[key] = true
 		}
 	}
 }

@@ -13,14 +13,15 @@ import (
 
 // postImportant lets Bob write with high importance, in the room or in the thread of its first message.
 func (m *readModel) postImportant(room string, isFolded bool) int {
-	text := fmt.Sprintf("STOP %s %d", m.names[room], len(m.important[room]))
+	text := fmt.Sprintf("STOP %s %d", m.names[room], len(m.important))
 	fields, kind := map[string]any{"key": text, "text": text, "alert": true}, m.posts
 	if isFolded {
 		fields["reply_to"], fields["thread_only"], kind = 1, true, m.folded
 	}
 	var posted struct{ ID int }
 	m.bob("POST", "/rooms/"+room+"/posts", fields, &posted)
-	kind[room], m.important[room] = append(kind[room], posted.ID), append(m.important[room], posted.ID)
+	kind[room] = append(kind[room], posted.ID)
+	m.important = append(m.important, modelMessage{room, posted.ID})
 	return posted.ID
 }
 
@@ -32,19 +33,51 @@ func (m *readModel) importantMessages(_ *modelDevice, _ screen) {
 	m.awaitPosts()
 }
 
+// importantBehindPanel lets Bob write to the open room while a panel is open, which on a phone covers the room.
+func (m *readModel) importantBehindPanel(d *modelDevice, _ screen) {
+	d.activate(`//main/header//button[@data-tab="about"]`)
+	d.find(closePanel)
+	m.postImportant(d.room, false)
+	m.awaitPosts()
+	m.checkCounts()
+	d.activate(closePanel)
+	d.showing(d.room)
+}
+
+// visitImportant opens High importance, which must begin at its first new match, and mark the new ones.
+func (m *readModel) visitImportant(d *modelDevice, _ screen) {
+	m.postImportant(m.otherRoom(d), true)
+	m.awaitPosts()
+	want := m.stored().newMatches("important")
+	d.activate(`//nav//a[@href="#/topicfeed/important"]`)
+	for _, message := range want {
+		d.find(fmt.Sprintf(`%s//a[@href="#%s"]/span[.="New"]`, matchList, message.key()))
+	}
+	d.waitUntilTrue(`return document.querySelectorAll("[aria-label=Matches] .fresh").length === arguments[0]`, len(want))
+	d.waitUntilTrue(`return matchesOnScreen().includes(arguments[0])`, want[0].key())
+	d.atRest()
+	d.goBack()
+	d.showing(d.room)
+}
+
 // markAllAndUndo keeps what is urgent, and leaves the rest as it was.
 func (m *readModel) markAllAndUndo(d *modelDevice, _ screen) {
 	room := m.rooms[0]
 	d.activate(allUnread)
 	m.postImportant(room, false)
+	m.postImportant(room, true)
 	last := m.post(room)
 	m.awaitPosts()
+	m.awaitCounts(d.browser, m.wantedLines)
 	d.activate(`//main//button[.="Mark all as read"][not(@hidden)]`)
 	d.find(`//main//button[.="Mark urgent messages as read"][not(@hidden)]`)
 	if m.readMarker(room) < last {
 		d.t.Fatalf("%s is not read up to %d", m.names[room], last)
 	}
-	m.checkUrgent()
+	if s := m.awaitCounts(d.browser, m.wantedLines); len(s.newMatches("long"))+len(s.newMatches("short")) > 0 {
+		d.t.Fatal("Mark all as read has left matches that are not urgent")
+	}
+	m.checkCounts()
 	d.activate(`//main//button[.="Undo"][not(@hidden)]`)
 	d.find(`//main//button[.="Mark all as read"][not(@hidden)]`)
 	d.lacks(`//main//button[.="Undo"][not(@hidden)]`)
@@ -72,73 +105,46 @@ func (m *readModel) answerBySIP(_ *modelDevice, _ screen) {
 	m.awaitPosts()
 }
 
-// unseenOf returns those of some messages of a room that the server takes for unseen.
-func (m *readModel) unseenOf(room string, ids []int) []int {
-	var about struct {
-		Room struct {
-			Read          int
-			Skipped, Seen []int
-		}
-	}
-	m.alice("GET", "/rooms/"+room+"/members", nil, &about)
-	mark := about.Room
-	return slices.DeleteFunc(slices.Clone(ids), func(id int) bool {
-		return slices.Contains(mark.Seen, id) || id <= mark.Read && !slices.Contains(mark.Skipped, id)
-	})
-}
-
-// urgentSigns returns the numbers of High importance and of the title, and whether a sign is in view however the
-// list of rooms is scrolled: that entry, or on a phone the back arrow, unless the open room has its own sign.
-const urgentSigns = `const entry = document.querySelector('nav a[href="#/topicfeed/important"]');
-	const isInView = (e) => {
+// urgentSignIsInView reports whether a red number is in view at each position of the list of rooms: that of All unread,
+// or on a phone that of the button which leads back.
+const urgentSignIsInView = `const isInView = (e) => {
 		const { x, y, width, height } = e.getBoundingClientRect();
 		return height > 0 && e.contains(document.elementFromPoint(x + width / 2, y + height / 2));
 	};
-	const signs = [entry, ...document.querySelectorAll(".back[data-unread], main :is(.above, .below) > a")];
+	const signs = document.querySelectorAll(
+		'nav a[href="#/unread"]:has(.count:not(.quiet, [hidden])), button[data-unread]:not([data-unread=""])');
 	const list = document.querySelector("nav .roomlist"), { scrollTop } = list;
-	const inView = [0, list.scrollHeight].every((top) => {
-		list.scrollTop = top;
-		return signs.some(isInView);
+	const isAlwaysInView = [0, 0.25, 0.5, 0.75, 1].every((part) => {
+		list.scrollTop = part * list.scrollHeight;
+		return [...signs].some(isInView);
 	});
 	list.scrollTop = scrollTop;
-	return { inView, count: Number(entry.querySelector(".count:not([hidden])")?.dataset.count ?? 0),
-		title: Number(/^\((\d+)\)/.exec(document.title)?.[1] ?? 0) }`
+	return isAlwaysInView`
 
-func (m *readModel) checkUrgent() {
-	m.laptop.t.Helper()
-	for _, b := range []*browser{m.laptop, m.phone} {
-		var unseen map[string][]int
-		b.wait("the signs of urgent messages to agree with the server", func() bool {
-			unseen = map[string][]int{}
-			count, mentions := 0, 0
-			for _, room := range m.rooms {
-				unseen[room] = m.unseenOf(room, m.important[room])
-				count += len(unseen[room])
-				mentions += len(m.unseenOf(room, m.mentions[room]))
-			}
-			var signs struct {
-				InView       bool
-				Count, Title int
-			}
-			b.run(&signs, urgentSigns)
-			return signs.Count == count && signs.Title >= count+mentions && (signs.InView || count == 0)
-		})
-		m.checkShown(unseen)
+// checkUrgent fails if a message has stopped being urgent without having been on a screen, or if a device shows no sign
+// of the others.
+func (m *readModel) checkUrgent(d *modelDevice, s stored) {
+	d.t.Helper()
+	var mentions []modelMessage
+	for _, room := range m.rooms {
+		mentions = append(mentions, messagesIn(room, m.mentions[room])...)
+	}
+	urgent := slices.Concat(s.unseen(mentions), s.newMatches("important"))
+	for _, message := range slices.Concat(mentions, m.important) {
+		if !slices.Contains(urgent, message) && !m.wasShown(message) {
+			d.t.Fatalf("the urgent message %d in %s was never on a screen", message.id, m.names[message.room])
+		}
+	}
+	if len(urgent) > 0 {
+		d.waitUntilTrue(urgentSignIsInView)
 	}
 }
 
-// checkShown fails if an important message has stopped being urgent without having been on a screen.
-func (m *readModel) checkShown(unseen map[string][]int) {
-	for _, b := range []*browser{m.laptop, m.phone} {
-		for _, key := range b.atRest().Seen {
-			m.seen[key] = true
-		}
+// wasShown reports whether a screen has had a message, in its room or in a topic feed.
+func (m *readModel) wasShown(message modelMessage) bool {
+	isKnown := func() bool { return m.seen[message.key()] || m.seen["match "+message.key()] }
+	if !isKnown() {
+		m.askScreens()
 	}
-	for room, ids := range m.important {
-		for _, id := range ids {
-			if !slices.Contains(unseen[room], id) && !m.seen[fmt.Sprintf("%s/%d", room, id)] {
-				m.laptop.t.Fatalf("the important message %d in %s was never on a screen", id, m.names[room])
-			}
-		}
-	}
+	return isKnown()
 }
