@@ -37,7 +37,8 @@ export class Browser {
     define("localStorage", new Storage());
     define("crypto", { randomUUID: () => "key" + ++keys });
     define("setTimeout", (run, after = 0) => {
-      const timer = { run, at: this.now + after };
+      // Browsers cut a delay to 32 bits.
+      const timer = { run, at: this.now + Int32Array.of(after)[0] };
       this.timers.add(timer);
       return timer;
     });

@@ -1,7 +1,10 @@
+import { Browser } from "./browser.mjs";
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FollowedThreads } from "../client/threads/followed.js";
+import { ThreadMarks } from "../client/threads/threadmarks.js";
 
 const thread = { room: "r", root: 1, following: true, from: 4, unread: 3, offset: 10 };
 const known = { replies: [2, 4, 6, 8], from: 0 };
@@ -42,4 +45,13 @@ test("a new stream replaces the counts, and rooms can be left out of the total",
   assert.equal(threads.unread("r", 1), 0);
   assert.equal(threads.follows("r", 1), true);
   assert.deepEqual([threads.total(() => true), threads.total((room) => room !== "muted")], [2, 0]);
+});
+
+test("the first read position of a thread is reported at once, whatever the date", async () => {
+  for (const day of [1, 26]) {
+    const browser = Object.assign(new Browser(), { now: Date.UTC(2026, 0, day) });
+    new ThreadMarks(following(), () => null).read("r", 1, 6);
+    await browser.pass(0);
+    assert.deepEqual(browser.requests[0]?.body, { read: 6 });
+  }
 });

@@ -49,7 +49,8 @@ export class ThreadMarks {
   /** @param {string} room @param {number} root @param {number} read id of the reply up to which all were in view */
   read(room, root, read) {
     this.#queue(room, root, read);
-    this.#timer ||= setTimeout(() => this.flush(), this.#toldAt + tellEvery - Date.now());
+    const wait = Math.max(this.#toldAt + tellEvery - Date.now(), 0); // a large negative delay would wrap around
+    this.#timer ||= setTimeout(() => this.flush(), wait);
   }
 
   /** @param {string} room @param {number} root @param {number} read */
