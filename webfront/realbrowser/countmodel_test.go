@@ -42,14 +42,14 @@ type storedMark struct {
 	Skipped, Seen []int
 }
 
-// stored is what the server keeps of Alice's reading.
-type stored struct {
+// storedReading is what the server keeps of Alice's reading.
+type storedReading struct {
 	marks         map[string]storedMark     // by room
 	afterPosition map[string][]modelMessage // by topic feed: the matches that its position has not passed
 }
 
-func (m *readModel) stored() stored {
-	s := stored{marks: map[string]storedMark{}, afterPosition: m.matches()}
+func (m *readModel) stored() storedReading {
+	s := storedReading{marks: map[string]storedMark{}, afterPosition: m.matches()}
 	for _, room := range m.rooms {
 		var about struct{ Room storedMark }
 		m.alice("GET", "/rooms/"+room+"/members", nil, &about)
@@ -83,23 +83,23 @@ func (m *readModel) lastPassed(feed string) modelMessage {
 }
 
 // unseen returns those of some messages that were not seen in their rooms.
-func (s stored) unseen(messages []modelMessage) []modelMessage {
+func (s storedReading) unseen(messages []modelMessage) []modelMessage {
 	return slices.DeleteFunc(slices.Clone(messages), func(m modelMessage) bool {
 		mark := s.marks[m.room]
 		return slices.Contains(mark.Seen, m.id) || m.id <= mark.Read && !slices.Contains(mark.Skipped, m.id)
 	})
 }
 
-func (s stored) newMatches(feed string) []modelMessage { return s.unseen(s.afterPosition[feed]) }
+func (s storedReading) newMatches(feed string) []modelMessage { return s.unseen(s.afterPosition[feed]) }
 
 // unread returns how many of Bob's messages after a room's read marker were not seen.
-func (m *readModel) unread(s stored, room string) int {
+func (m *readModel) unread(s storedReading, room string) int {
 	isPassed := func(message modelMessage) bool { return message.id <= s.marks[room].Read }
 	return len(slices.DeleteFunc(s.unseen(messagesIn(room, m.posts[room])), isPassed))
 }
 
 // urgent returns the number of a room's unseen mentions, and of its new important messages.
-func (m *readModel) urgent(s stored, room string) (mentions, important int) {
+func (m *readModel) urgent(s storedReading, room string) (mentions, important int) {
 	isElsewhere := func(message modelMessage) bool { return message.room != room }
 	mentions = len(s.unseen(messagesIn(room, m.mentions[room])))
 	return mentions, len(slices.DeleteFunc(s.newMatches("important"), isElsewhere))
@@ -134,7 +134,7 @@ func badgeText(unread, urgent int) string {
 }
 
 // wantedCounts returns the numbers that a device must show, given its open room.
-func (m *readModel) wantedCounts(s stored, open string) map[string]string {
+func (m *readModel) wantedCounts(s storedReading, open string) map[string]string {
 	want := map[string]string{}
 	allMentions, allUrgent := 0, 0
 	for _, room := range m.rooms {
@@ -161,7 +161,7 @@ func (m *readModel) wantedCounts(s stored, open string) map[string]string {
 }
 
 // awaitCounts waits until a device shows the wanted numbers, and returns what the server had stored then.
-func (m *readModel) awaitCounts(b *browser, wanted func(stored) map[string]string) (s stored) {
+func (m *readModel) awaitCounts(b *browser, wanted func(storedReading) map[string]string) (s storedReading) {
 	b.t.Helper()
 	var wrong []string
 	defer func() {
@@ -186,13 +186,13 @@ func (m *readModel) awaitCounts(b *browser, wanted func(stored) map[string]strin
 // checkCounts fails if a number of a device is wrong, or if it hides that something is urgent.
 func (m *readModel) checkCounts() {
 	for _, d := range m.devices {
-		s := m.awaitCounts(d.browser, func(s stored) map[string]string { return m.wantedCounts(s, d.room) })
+		s := m.awaitCounts(d.browser, func(s storedReading) map[string]string { return m.wantedCounts(s, d.room) })
 		m.checkUrgent(d, s)
 	}
 }
 
 // wantedLines returns what All unread must say of the rooms and topic feeds, as shownCounts has it.
-func (m *readModel) wantedLines(s stored) map[string]string {
+func (m *readModel) wantedLines(s storedReading) map[string]string {
 	want := map[string]string{}
 	for _, room := range m.rooms {
 		mentions, important := m.urgent(s, room)

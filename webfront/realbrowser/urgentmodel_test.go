@@ -123,7 +123,7 @@ const urgentSignIsInView = `const isInView = (e) => {
 
 // checkUrgent fails if a message has stopped being urgent without having been on a screen, or if a device shows no sign
 // of the others.
-func (m *readModel) checkUrgent(d *modelDevice, s stored) {
+func (m *readModel) checkUrgent(d *modelDevice, s storedReading) {
 	d.t.Helper()
 	var mentions []modelMessage
 	for _, room := range m.rooms {
