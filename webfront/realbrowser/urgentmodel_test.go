@@ -93,13 +93,15 @@ func (m *readModel) answerBySIP(_ *modelDevice, _ screen) {
 	defer phone.Close()
 	phone.Join(room)
 	id := m.postImportant(room, false)
+	var roomURI string
 	m.laptop.wait("the message on the SIP device", func() bool {
 		for _, post := range phone.Take() {
 			m.seen[fmt.Sprintf("%s/%d", room, post.ChatID)] = true
+			roomURI = post.ChanURI
 		}
 		return m.seen[fmt.Sprintf("%s/%d", room, id)]
 	})
-	if status := phone.Post(room, "understood"); status != 200 {
+	if status := phone.Post(roomURI, "understood"); status != 200 {
 		m.laptop.t.Fatalf("the SIP device cannot post: %d, %v", status, phone.Err())
 	}
 	m.awaitPosts()
