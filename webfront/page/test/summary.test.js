@@ -122,6 +122,15 @@ test("a folded reply that the stream has not named stays skipped until it was in
   assert.deepEqual([state.awaitedIn("lobby"), await sent()], [[9], { id: 5, seen: [3], unshown_from: 3 }]);
 });
 
+test("after Undo, the read marker keeps the skipped matches that the stream has not counted again", async () => {
+  const { state, marks, count, sent, lobby } = desk({ last: 5, read: 5 });
+  count({});
+  state.setRoom({ ...lobby, skipped: [2, 3], rewinds: 1 });
+  marks.rewound("lobby");
+  marks.read(lobby, 5);
+  assert.deepEqual(await sent(), { id: 5, skipped: [2, 3] });
+});
+
 test("a phone's back arrow counts only the urgent messages of the open room", () => {
   const { state, count } = desk({ last: 9 });
   state.current = "lobby";

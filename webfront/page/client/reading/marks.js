@@ -34,6 +34,8 @@ export class Marks {
   #streamed = new Map();
   /** @type {Map<string, number>} while urgent matches may be unknown: the first message that each room has not shown */
   #firstUnshown = new Map();
+  /** @type {Set<string>} rooms whose skipped messages may be new matches again, before the stream has counted them */
+  #rewound = new Set();
   /** @type {Map<string, number>} the read markers of the rooms that are not the user's */
   #visited = new Map();
   /** @type {import("./catchup.js").Undo[][]} for each readAll the requests that undo it, the newest last */
@@ -173,6 +175,7 @@ export class Marks {
   /** @param {string} id of a room in which messages are unread again: what this tab was about to tell is void */
   rewound(id) {
     clearTimeout(this.#told.get(id)?.timer);
+    this.#rewound.add(id);
     this.#told.delete(id);
     this.#seen.delete(id);
     this.#visited.delete(id);
@@ -255,7 +258,8 @@ export class Marks {
    */
   #skipped(id, upTo = Infinity) {
     const { state } = this;
-    const byWeight = [state.mentionsIn(id), state.urgentIn(id), state.awaitedIn(id)].flat();
+    const restored = (this.#rewound.has(id) && state.rooms.get(id)?.skipped) || [];
+    const byWeight = [state.mentionsIn(id), state.urgentIn(id), state.awaitedIn(id), restored].flat();
     const unseen = [...new Set(byWeight)].filter((m) => m <= upTo && !this.#seen.get(id)?.has(m));
     return unseen.slice(0, maxSeen).sort((a, b) => a - b);
   }

@@ -10,7 +10,6 @@ import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
 import { savedView } from "../messages/saved.js";
 import { Search } from "../search/search.js";
 import { openShortcuts } from "./pageevents.js";
-import { threadsView } from "../threads/threadlist.js";
 import { viewOnDemand } from "./ondemand.js";
 import { roomActions } from "../rooms/roomactions.js";
 import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
@@ -39,7 +38,10 @@ export function addFeatures(chat) {
 function addViews(chat) {
   chat.frame.views.search = (text) => new Search(chat.state, text, (query) => chat.topicFeeds.create(query));
   chat.frame.views.topicfeed = (id) => chat.topicFeeds.open(id);
-  chat.frame.views.threads = () => threadsView(chat);
+  chat.frame.views.threads = () => {
+    const loading = import("../threads/threadlist.js").then((module) => () => module.threadsView(chat));
+    return viewOnDemand(say("Threads"), "chat", loading);
+  };
   chat.frame.views.saved = () => savedView(chat.state);
   chat.frame.views.directory = () => directoryView(chat);
   chat.frame.views.browse = () => browseView(chat);

@@ -15,19 +15,34 @@ export const onDemand = (loading, use) => loading.then(use, () => toast(say("The
 /**
  * @param {string} title @param {import("../base/icons.js").Icon} icon
  * @param {Promise<() => Content>} loading gives the function that makes the content
- * @returns {import("./frame.js").View} which is kept for Back
+ * @returns {import("./frame.js").View}
  */
 export function viewOnDemand(title, icon, loading) {
   const view = el("div", { class: "on-demand" });
   /** @type {Content | undefined} */
   let content;
+  let isClosed = false;
   const reload = button(say("Reload"), () => location.reload());
   loading.then(
     (make) => {
-      content = make();
-      fill(view, content.view);
+      content = isClosed ? undefined : make();
+      fill(view, content?.view);
     },
     () => fill(view, empty(icon, say("The server cannot be reached."), "", reload)),
   );
-  return { title, icon, view, resume: () => content?.resume?.(), listChanged: () => content?.listChanged?.() };
+  return {
+    title,
+    icon,
+    view,
+    get resume() {
+      return content?.resume?.bind(content);
+    },
+    listChanged: () => content?.listChanged?.(),
+    changed: (...change) => content?.changed?.(...change),
+    told: (t) => content?.told?.(t),
+    close: () => {
+      isClosed = true;
+      content?.close?.();
+    },
+  };
 }

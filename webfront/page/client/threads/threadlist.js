@@ -27,7 +27,7 @@ function revisedRooms(t) {
   return t.type === "room" ? (t.rooms ?? []).map((room) => room.id) : Object.keys(t.aside ?? {});
 }
 
-/** @param {import("../shell/chat.js").Chat} chat @returns {import("../shell/frame.js").View} */
+/** @param {import("../shell/chat.js").Chat} chat @returns {import("../shell/ondemand.js").Content} */
 export function threadsView(chat) {
   const view = el("div");
   /** @type {Listed[]} */
@@ -114,7 +114,7 @@ export function threadsView(chat) {
   };
   load();
   const close = () => clearTimeout(timer);
-  return { title: say("Threads"), icon: "chat", view, changed, told, close, listChanged: show };
+  return { view, changed, told, close, listChanged: show };
 }
 
 /** @param {string} room @param {number | string} root @param {...import("../base/dom.js").Child} content */
