@@ -205,10 +205,11 @@ func (m *readModel) wantedLines(s storedReading) map[string]string {
 		}
 		want["All unread "+room] = strings.Join(facts, ", ")
 	}
-	for feed, fact := range map[string]string{"important": "Urgent: ", "long": "New matches: ", "short": "New matches: "} {
+	kinds := map[string]string{"important": "Urgent: ", "long": "New matches: ", "short": "New matches: "}
+	for feed, kind := range kinds {
 		want["All unread "+feed] = ""
 		if n := len(s.newMatches(feed)); n > 0 {
-			want["All unread "+feed] = fact + countText(n)
+			want["All unread "+feed] = kind + countText(n)
 		}
 	}
 	return want

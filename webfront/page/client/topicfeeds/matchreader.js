@@ -67,7 +67,7 @@ export class MatchReader {
     return !isImported(match) && match.hit?.message.by.address !== this.state.me.address;
   }
 
-  /** newOffsets has the new matches, ascending: the loaded ones that may be new, and then those that the stream names. */
+  /** newOffsets has the new matches, ascending: loaded ones that may be new, then those that the stream names. */
   get newOffsets() {
     const [after, namedFrom] = [this.#newAfter, this.#namedFrom];
     const unnamed = this.loader.list.matches.filter(
