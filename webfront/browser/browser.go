@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"parley/internal/base/panics"
+	"parley/internal/front/access/gate"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/logins"
 	"parley/internal/front/access/signins"
@@ -139,6 +140,7 @@ type Front struct {
 	handler  http.Handler
 	routes   []string
 	previews *preview.Maker
+	viewings gate.Viewings
 	hub      *hub.Hub
 	beat     time.Duration // heartbeat, but for tests
 	reader   *view.Reader
@@ -174,6 +176,7 @@ func New(c Config) *Front {
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.counter = topicfeeds.NewCounter(c.Pool, c.Logger)
 	f.hub.Followers = f.followers
+	f.viewings.Now = func() event.Time { return f.auth.Now() }
 	if previous != nil {
 		f.background = previous.background
 	} else {

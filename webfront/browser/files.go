@@ -175,9 +175,12 @@ func (c *call) download() error {
 		c.w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	if picture {
+	switch {
+	case picture:
 		showPicture(h, f.Type, string(f.ID))
-	} else if q.Get("show") != "viewer" || !describeForViewer(h, f.Type, name, content) {
+	case q.Get("show") == "viewer" && describeForViewer(h, f.Type, name, content):
+		return c.gate().View(&c.front.viewings, c.w, c.r, &f, slow{content, c}, h)
+	default:
 		h.Set("Content-Type", "application/octet-stream")
 		h.Set("Content-Disposition", disposition("attachment", name))
 	}

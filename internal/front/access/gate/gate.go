@@ -1,6 +1,6 @@
 // Package gate is the one place where stored messages and files leave a node. It checks the right, has the read recorded in the
 // log, and hands the content over only then. If the record cannot be written, there is no content. Each read has a record of its
-// own, also one that a client repeats.
+// own, also one that a client repeats. The parts in which a viewer fetches a file count as one read.
 //
 // Live messages do not pass here. They go to the sessions that the log has (package notices), so joined and parted are their record.
 package gate

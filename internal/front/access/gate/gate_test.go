@@ -238,6 +238,44 @@ func TestDownloads(t *testing.T) {
 	}
 }
 
+// A player that seeks has one record, but nobody gets a part without a recent record of their own.
+func TestViewersAreRecordedOnce(t *testing.T) {
+	p := newPool(t, admintest.New)
+	now := event.Time(1)
+	recent := &gate.Viewings{Now: func() event.Time { return now }}
+	const film, song = "00000001-0000-4000-8000-00000000000f", "00000002-0000-4000-8000-00000000000f"
+	view := func(who chat.Origin, id event.FileID, ranges string) error {
+		r := httptest.NewRequest(http.MethodGet, "/", nil)
+		r.Header.Set("Range", ranges)
+		f := &files.File{ID: id, Room: p.room}
+		return gate.For(p, who).View(recent, httptest.NewRecorder(), r, f, strings.NewReader(content), nil)
+	}
+	wantRecords := func(what string, who chat.Origin, id event.FileID, ranges string, want int) {
+		t.Helper()
+		var err error
+		if got := p.during(func() { err = view(who, id, ranges) }); err != nil || len(got) != want {
+			t.Errorf("%s: %d records, want %d; %v", what, len(got), want, err)
+		}
+	}
+	p.BeforeSubmit = func(chat.Request) error { return errNoLeader }
+	if err := view(bob, film, "bytes=0-"); !errors.Is(err, chat.ErrUnavailable) {
+		t.Errorf("without a record: %v", err)
+	}
+	p.BeforeSubmit = nil
+	wantRecords("a first request for a later part", bob, film, "bytes=5-", 1)
+	wantRecords("seeking", bob, film, "bytes=2-", 0)
+	wantRecords("opening it again", bob, film, "bytes=0-", 1)
+	wantRecords("all of it", bob, film, "", 1)
+	wantRecords("another file", bob, song, "bytes=2-", 1)
+	wantRecords("another user", alice, film, "bytes=2-", 1)
+	now += event.Time(gate.ViewingLasts)
+	wantRecords("much later", bob, film, "bytes=2-", 1)
+	p.removeBob()
+	if err := view(bob, film, "bytes=3-"); !errors.Is(err, chat.ErrForbidden) {
+		t.Errorf("a former member seeks: %v", err)
+	}
+}
+
 // watched does something after its first write.
 type watched struct {
 	*httptest.ResponseRecorder
