@@ -45,6 +45,13 @@ func TestReminders(t *testing.T) {
 	}
 	_, _, err := s.do(as("alice"), remind(board, 1, now+day))
 	wantCode(t, err, CodeNotFound)
+	s.must(as("bob"), savedChange("save", board, 1))
+	deal, _ := s.s.Room(board)
+	s.must(admin, &ChangeRoom{ID: board, Info: deal.Info, Access: []event.Access{{Principal: user("bob")}}})
+	s.must(as("bob"), savedChange("save", board, 1)) // a repeat changes nothing, even in a lost room
+	_, _, err = s.do(as("bob"), remind(board, 1, now+day))
+	wantCode(t, err, CodeNotFound)
+
 	for id := range uint64(rooms.MaxReminders) {
 		s.must(as("alice"), remind(hall, id+1, now+day))
 	}

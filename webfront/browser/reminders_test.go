@@ -59,6 +59,12 @@ func TestRemindersArePushedOnce(t *testing.T) {
 	wantAfter("due", untilDue, at)
 	wantAfter("still due", untilDue)
 
+	first := remind(lobby)
+	wantAfter("the first of two waits", time.Minute/2)
+	second := remind(lobby)
+	wantAfter("the first of two", untilDue-time.Minute/2, first)
+	wantAfter("the second of two", time.Minute/2, second)
+
 	remind(lobby)
 	last := SavedMessage{Room: lobby, Message: h.State().Preferences(aliceURI).Saved[0].Message}
 	alice.ask("PATCH", "/me/preferences", body{"unremind": last}, nil, 200)

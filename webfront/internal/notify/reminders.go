@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -18,6 +19,7 @@ const remindersLookBack = 10 * time.Minute
 // reminderSchedule finds the reminders whose time has come. The zero value knows none.
 type reminderSchedule struct {
 	next      map[event.Principal]event.Time // each user's first reminder after takenUpTo; nil: not looked for yet
+	earliest  event.Time                     // none of next is earlier, so that most rounds look at no user
 	takenUpTo event.Time
 }
 
@@ -36,6 +38,7 @@ func (s *reminderSchedule) update(st *chat.State, users ...event.Principal) {
 		reminders := st.Preferences(user).Reminders
 		if i := slices.IndexFunc(reminders, func(r event.Reminder) bool { return r.At > s.takenUpTo }); i >= 0 {
 			s.next[user] = reminders[i].At
+			s.earliest = min(s.earliest, reminders[i].At)
 		} else {
 			delete(s.next, user)
 		}
@@ -51,12 +54,7 @@ func (s *reminderSchedule) take(st *chat.State, upTo event.Time) (due []dueRemin
 			s.update(st, u.URI)
 		}
 	}
-	var users []event.Principal
-	for user, at := range s.next {
-		if at <= upTo {
-			users = append(users, user)
-		}
-	}
+	users := s.usersDue(upTo)
 	for _, user := range users {
 		for _, reminder := range st.Preferences(user).Reminders {
 			if reminder.At > s.takenUpTo && reminder.At <= upTo {
@@ -67,6 +65,22 @@ func (s *reminderSchedule) take(st *chat.State, upTo event.Time) (due []dueRemin
 	s.takenUpTo = max(s.takenUpTo, upTo)
 	s.update(st, users...)
 	return due
+}
+
+// usersDue returns the users whose next reminder is due at a time. The caller must update them.
+func (s *reminderSchedule) usersDue(upTo event.Time) (users []event.Principal) {
+	if upTo < s.earliest {
+		return nil
+	}
+	s.earliest = math.MaxInt64
+	for user, at := range s.next {
+		if at <= upTo {
+			users = append(users, user)
+		} else {
+			s.earliest = min(s.earliest, at)
+		}
+	}
+	return users
 }
 
 // dueReminders returns the reminders to push now. A room's level does not silence them, but Do not disturb does.

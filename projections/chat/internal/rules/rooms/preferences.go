@@ -96,15 +96,22 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 	return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
 }
 
+func (d Decider) checkReadable(m event.SavedMessage) error {
+	room, exists := d.State.Room(m.Room)
+	if !exists || !d.State.Rights(m.Room, d.By).ReadHistory || m.Message == 0 || m.Message > room.LastMessage {
+		return refusal.Refuse(refusal.CodeNotFound, "there is no such message")
+	}
+	return nil
+}
+
 // withSaved returns a list of saved messages with further ones at its front.
 func (d Decider) withSaved(saved, added []event.SavedMessage) ([]event.SavedMessage, error) {
 	for _, m := range added {
-		room, exists := d.State.Room(m.Room)
-		if !exists || !d.State.Rights(m.Room, d.By).ReadHistory || m.Message == 0 || m.Message > room.LastMessage {
-			return nil, refusal.Refuse(refusal.CodeNotFound, "there is no such message")
-		}
 		if slices.Contains(saved, m) {
 			continue
+		}
+		if err := d.checkReadable(m); err != nil {
+			return nil, err
 		}
 		if len(saved) >= MaxSaved {
 			return nil, refusal.Refuse(refusal.CodeTooLarge,

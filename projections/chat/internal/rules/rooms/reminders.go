@@ -23,6 +23,9 @@ func (d Decider) setReminders(p *event.Preferences, reminders []event.Reminder) 
 			return refusal.Refuse(refusal.CodeInvalid, "a reminder needs a time in the next %d days", MaxReminderDays)
 		}
 		message := messageOf(reminder)
+		if err := d.checkReadable(message); err != nil {
+			return err
+		}
 		saved, err := d.withSaved(p.Saved, []event.SavedMessage{message})
 		if err != nil {
 			return err
