@@ -163,7 +163,8 @@ func (f *randomFirm) write() {
 		old := chat.ImportedMessage{ID: room.LastMessage + 2, Author: author, PostedAt: postedAt, Text: f.newName()}
 		f.administer(&chat.ImportMessages{Room: room.ID, Source: "old.test", Messages: []chat.ImportedMessage{old}})
 	case 4:
-		f.try(device, &chat.OpenDirect{With: []event.Principal{f.user().URI}})
+		partner := f.user().URI
+		f.try(device, &chat.OpenDirect{With: []event.Principal{partner}, Notes: partner == device.By})
 	}
 	f.try(device, post)
 	if f.random.IntN(3) > 0 {

@@ -399,6 +399,18 @@ func TestSessionsOfMicrosoftClients(t *testing.T) {
 	s.awaitDelivery("alice", room, 6)
 }
 
+func TestNotesHaveTheirOwnAddress(t *testing.T) {
+	s := serveDirect(t, true)
+	phone, notes := s.messenger("alice", "phone", ""), s.byWeb("alice", &chat.OpenDirect{Notes: true}).Room
+	address := addressOf("direct-" + string(notes))
+	s.writeByWeb("alice", notes, "call the bank")
+	phone.expect(address, "[You, on another device] call the bank")
+	phone.write(address, "done")
+	if got := s.postsIn(notes); !slices.Equal(got, []string{"alice: call the bank", "alice: done"}) {
+		t.Errorf("the notes are %q", got)
+	}
+}
+
 func TestGroupsHaveTheirOwnAddress(t *testing.T) {
 	s := serveDirect(t, true)
 	phone, group := s.messenger("alice", "phone", ""), s.conversation("bob", "alice", "carol")

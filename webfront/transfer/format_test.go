@@ -232,6 +232,25 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
+func TestNotesStayNotesInTheNextPool(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 0)
+	talk := event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{"*"}, Direct: true, ChatHistory: true}
+	from.Must(t, boss, &chat.CreateCategory{Info: talk})
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "a", Node: "n1", Incarnation: 1}
+	notes := &chat.OpenDirect{Notes: true}
+	id := from.Must(t, alice, notes).Result.Room
+	from.Must(t, alice, &chat.Join{Rooms: []event.RoomID{id}})
+	from.Must(t, alice, &chat.Post{Room: id, Text: "call the bank"})
+	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+		t.Fatal(err)
+	}
+	r, _ := to.State().Room(to.Must(t, alice, notes).Result.Room)
+	if r.ID != id || r.Info.Name != "Direct: alice@contoso.test" || r.LastMessage != 1 {
+		t.Errorf("her notes are %+v", r)
+	}
+}
+
 // A direct conversation is one in the next pool too.
 func TestDirectConversation(t *testing.T) {
 	from, to := admintest.New(t, ""), later(t)
