@@ -102,7 +102,16 @@ func TestReminders(t *testing.T) {
 	}
 	remindSoon(room, "sign the form")
 	alice.waitUntilTrue(`return document.title.startsWith("(1)")`)
-	alice.told("127.0.0.1/Reminder: a saved message is waiting for you.")
+	const reminded = "127.0.0.1/Reminder: a saved message is waiting for you."
+	alice.told(reminded)
+	alice.find(savedLink + `/*[@class="count"][@data-count="1"]`)
+	alice.click(savedLink)
+	var direct struct{ ID string }
+	bob.askJSON("POST", "/direct", map[string]any{"with": []string{"alice"}}, &direct)
+	bob.askJSON("POST", "/rooms/"+direct.ID+"/posts", map[string]any{"key": "k", "text": "lunch?"}, nil)
+	alice.told(reminded, "Bob/Bob: lunch?")
+	alice.click(`//nav//a[@aria-label="Bob"]`)
+	alice.told(reminded)
 	alice.click(savedLink)
 	const due = `//main//li[p[@class="reminder due"]]`
 	alice.find(due + `[contains(., "sign the form")]/following-sibling::li[contains(., "call the bank")]`)
@@ -131,11 +140,11 @@ func TestReminders(t *testing.T) {
 	alice.lacks(due)
 }
 
-// silentWAV returns a WAV file of one second.
+// silentWAV returns a WAV file of 2,000 seconds, which a browser does not fetch at once.
 func silentWAV() string {
-	const samples = 8000
+	const perSecond, samples = 8000, 2000 * 8000
 	header, _ := binary.Append([]byte("RIFF"), binary.LittleEndian, uint32(36+samples)) // fixed sizes do not fail
-	format := []uint32{16, 1<<16 | 1, samples, samples, 8<<16 | 1}                      // PCM, mono, 8 bits
+	format := []uint32{16, 1<<16 | 1, perSecond, perSecond, 8<<16 | 1}                  // PCM, mono, 8 bits
 	header, _ = binary.Append(append(header, "WAVEfmt "...), binary.LittleEndian, format)
 	header, _ = binary.Append(append(header, "data"...), binary.LittleEndian, uint32(samples))
 	return string(header) + strings.Repeat("\x80", samples)
@@ -167,7 +176,7 @@ func TestViewers(t *testing.T) {
 	const script = `<script>localStorage.ran = "yes"</script>`
 	var paths []string
 	for name, content := range map[string]string{
-		"call.wav": silentWAV(), "film.webm": film, "broken.mp3": "ID3\x03\x00\x00\x00\x00\x00\x00",
+		"call.wav": silentWAV(), "film.webm": film, "broken.wav": "RIFF\x24\x00\x00\x00WAVEfmt ",
 		"plan.pdf": onePagePDF, "note.txt": "Grüße " + script, "page.pdf": "<!doctype html>" + script,
 		"drawing.txt": `<svg xmlns="http://www.w3.org/2000/svg">` + script + `</svg>`,
 	} {
@@ -180,20 +189,32 @@ func TestViewers(t *testing.T) {
 	alice.inspect("file-cards")
 	downloads := p.audited(t, "file_downloaded")
 
-	for i, name := range []string{"call.wav", "film.webm"} {
+	play := func(name string) {
 		alice.click(file(name))
-		alice.waitUntilTrue(`return document.querySelector("dialog :is(audio, video)")?.readyState > 1`)
-		alice.inspect(name)
-		downloads.Await(i + 1)
-		alice.answer("Close")
+		alice.waitUntilTrue(`return document.querySelector("dialog :is(audio, video)")?.currentTime > 0`)
 	}
+	play("call.wav")
+	for _, second := range []int{1900, 1000} {
+		alice.run(nil, `const player = document.querySelector("audio");
+			player.currentTime = arguments[0];
+			return new Promise((done) => (player.onseeked = () => done()))`, second)
+	}
+	if got := downloads.Await(1); len(got) != 1 {
+		t.Errorf("playing and seeking is recorded %d times", len(got))
+	}
+	alice.inspect("audio")
+	alice.answer("Close")
+	play("film.webm")
+	alice.inspect("video")
+	alice.answer("Close")
 	alice.click(file("note.txt"))
 	alice.inOpenedTab(func() {
 		alice.waitUntilTrue(`return document.body.textContent === arguments[0] && origin === "null"`, "Grüße "+script)
 	})
 	alice.click(file("plan.pdf"))
 	alice.inOpenedTab(func() {
-		alice.waitUntilTrue(`return document.contentType === "application/pdf" && origin === "null"`)
+		// This document is Chromium's own wrapper, which has no sandbox. The file is in a process of its own.
+		alice.waitUntilTrue(`return document.contentType === "application/pdf"`)
 		alice.wait("the browser's viewer", func() bool {
 			var all struct{ TargetInfos []struct{ URL string } }
 			alice.devTools("Target.getTargets", map[string]any{}, &all)
@@ -210,7 +231,7 @@ func TestViewers(t *testing.T) {
 			headers.get("Content-Disposition").startsWith("attachment") && !localStorage.ran)`,
 			map[string]string{elementKey: alice.find(file(name))})
 	}
-	alice.click(file("broken.mp3"))
+	alice.click(file("broken.wav"))
 	alice.find(`//dialog//*[@role="alert"][contains(., "cannot play")]`)
 	alice.answer("Close")
 
@@ -223,8 +244,10 @@ func TestViewers(t *testing.T) {
 	alice.lacks(`//dialog`)
 }
 
-// The browser's own switch for the network does not apply to service workers, so a proxy drops the connections.
-func TestStartWithoutNetwork(t *testing.T) {
+// proxiedSandbox starts a sandbox behind a proxy. answer gets each request, with the handler that forwards it.
+func proxiedSandbox(t *testing.T, answer func(http.ResponseWriter, *http.Request, http.Handler)) (
+	*place, *httptest.Server,
+) {
 	suite.Long(t)
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
@@ -232,15 +255,72 @@ func TestStartWithoutNetwork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var isCut atomic.Bool
 	forward := httputil.NewSingleHostReverseProxy(node)
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		answer(w, r, forward)
+	}))
+	t.Cleanup(proxy.Close)
+	return p, proxy
+}
+
+const anyPassword = `//input[@type="password"]`
+
+// signInThroughProxy signs Alice in, in any language. A sandbox asks those who come through a proxy for a password.
+func (b *browser) signInThroughProxy() {
+	b.t.Helper()
+	b.enter(`//input[@autocomplete="username"]`, "alice")
+	b.enter(anyPassword, "parley"+enterKey)
+}
+
+func TestTheKeptPageHidesNoAnswerOfTheServer(t *testing.T) {
+	const upgraded = "/assets/upgraded/"
+	var oldFolder atomic.Pointer[string] // set once the server is upgraded
+	var redirects atomic.Bool
+	p, proxy := proxiedSandbox(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		switch old := oldFolder.Load(); {
+		case redirects.Load() && r.URL.Path == "/": // as a proxy with single sign-on does
+			http.Redirect(w, r, "/admin", http.StatusFound)
+		case old == nil:
+			node.ServeHTTP(w, r)
+		case r.URL.Path == "/":
+			page := httptest.NewRecorder()
+			r.Header.Del("Accept-Encoding")
+			node.ServeHTTP(page, r)
+			fmt.Fprint(w, strings.ReplaceAll(page.Body.String(), *old, upgraded))
+		default:
+			r.URL.Path = strings.Replace(r.URL.Path, upgraded, *old, 1)
+			node.ServeHTTP(w, r)
+		}
+	})
+	alice := open(t, p.driver, proxy.URL, "en")
+	alice.signInThroughProxy()
+	alice.waitUntilTrue(pageIsKept)
+	var folder string
+	alice.run(&folder, `return new URL(".", document.scripts[0].src).pathname`)
+
+	oldFolder.Store(&folder)
+	alice.call("POST", "/refresh", nil, nil)
+	alice.find(`//html[.//script[starts-with(@src, "` + upgraded + `")]]//nav//a[@aria-label="Lobby"]`)
+	alice.waitUntilTrue(`return navigator.serviceWorker.controller &&
+		caches.keys().then((names) => names.length === 1 && names[0].includes(arguments[0]))`, upgraded)
+
+	alice.quiet = true // the console refuses her
+	redirects.Store(true)
+	alice.call("POST", "/refresh", nil, nil)
+	alice.find(`//html[.//script[starts-with(@src, "/admin/")]]//h1`)
+}
+
+const pageIsKept = `return navigator.serviceWorker.ready.then(() => caches.match("/")).then(Boolean)`
+
+// The browser's own switch for the network does not apply to service workers, so a proxy drops the connections.
+func TestStartWithoutNetwork(t *testing.T) {
+	var isCut atomic.Bool
+	p, proxy := proxiedSandbox(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		if isCut.Load() {
 			panic(http.ErrAbortHandler)
 		}
-		forward.ServeHTTP(w, r)
-	}))
-	t.Cleanup(proxy.Close)
+		node.ServeHTTP(w, r)
+	})
 	alice := open(t, p.driver, proxy.URL, "de")
 	alice.quiet = true // the browser reports each failed request
 	cut := func() {
@@ -248,13 +328,13 @@ func TestStartWithoutNetwork(t *testing.T) {
 		proxy.CloseClientConnections()
 		alice.devTools("Network.clearBrowserCache", map[string]any{}, nil)
 	}
-	alice.click(`//button[.="Alice"]`)
+	alice.signInThroughProxy()
 	alice.click(`//nav//a[@aria-label="Lobby"]`)
 	alice.find(`//main//h1[.="Lobby"]`)
 	post := map[string]any{"key": "k", "text": "canary of Bob"}
 	client(t, p.page(1), "bob").askJSON("POST", "/rooms/"+alice.openRoom()+"/posts", post, nil)
 	alice.find(`//article/p[.="canary of Bob"]`)
-	alice.waitUntilTrue(`return navigator.serviceWorker.ready.then(() => caches.match("/")).then(Boolean)`)
+	alice.waitUntilTrue(pageIsKept)
 
 	cut()
 	for _, text := range []string{"from the train", "better not"} {
@@ -287,7 +367,7 @@ func TestStartWithoutNetwork(t *testing.T) {
 
 	// Once the sign-in has ended, the next person at this device sees no draft.
 	alice.run(nil, `return fetch("/chat/v1/session", { method: "DELETE" }).then(() => {})`)
-	alice.find(`//button[.="Alice"]`)
+	alice.find(anyPassword)
 	cut()
 	alice.call("POST", "/refresh", nil, nil)
 	alice.find(`//main[.//h1="Keine Verbindung"][not(.//li)]`)

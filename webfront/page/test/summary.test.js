@@ -41,7 +41,8 @@ test("an urgent message counts once, also outside the list of rooms, and ordinar
   lobby.read = 0;
   state.mentions.set("lobby", [2]);
   count({ important: { lobby: [2, 3] }, words: { lobby: [3], far: [7] }, bonds: { lobby: [5], elsewhere: [4] } });
-  state.me.preferences = { reminders: [{ room: "lobby", message: 1, at: new Date(Date.now() - 1).toISOString() }] };
+  const reminders = ["2020", "2200"].map((year, i) => ({ room: "lobby", message: i + 1, at: year + "-01-01T00:00Z" }));
+  state.me.preferences = { reminders };
   const { badge, important, mentions, saved, allUnread } = summarize(state);
   assert.deepEqual([badge, important.urgent, mentions.urgent, saved.urgent, allUnread.urgent], [4, 2, 1, 1, 3]);
   assert.deepEqual(roomCounts(state, lobby), { unread: 9, urgent: 2, due: 2, mentions: 1 });

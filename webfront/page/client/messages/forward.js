@@ -68,7 +68,8 @@ export function showForwardForm(chat, { room, message }) {
     );
   const show = (/** @type {Person[]} */ people = []) => {
     const focused = [...list.children].findIndex((one) => one === document.activeElement);
-    fill(list, ...destinations(chat, box.value.trim(), people).map(line));
+    const lines = destinations(chat, box.value.trim(), people).map(line);
+    fill(list, ...(lines.length > 0 ? lines : [el("p", { class: "dim" }, say("Nothing found"))]));
     list.querySelectorAll("button")[focused]?.focus();
   };
   const findPeople = async () => {

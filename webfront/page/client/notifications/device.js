@@ -9,7 +9,7 @@ import { say } from "../languages/words.js";
  */
 
 /** @param {Place} place A notification replaces the one with its tag. worker.js has the same rule. */
-const tagOf = ({ room, message, urgent }) => (urgent ? `${room}/${message}` : room);
+const tagOf = ({ room, message, urgent, reminder }) => (reminder ? "reminder" : urgent ? `${room}/${message}` : room);
 
 const script = () =>
   "/worker.js?" +
@@ -55,7 +55,7 @@ export class Device {
    * @param {string} title @param {string} body @param {Place} data @param {boolean} renotify with a sound, also if it replaces one
    */
   async show(title, body, data, renotify) {
-    const tag = data.reminder ? "reminder" : tagOf(data);
+    const tag = tagOf(data);
     const options = { body, tag, data, renotify, icon: new URL("../icon-192.png", import.meta.url).href };
     const worker = await this.worker();
     const shown = await worker?.showNotification(title, options).then(

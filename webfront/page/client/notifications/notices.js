@@ -112,21 +112,6 @@ export class Notices {
     }
   }
 
-  /** @param {number} reminder the time of one that has become due */
-  remind(reminder) {
-    const body = say("Reminder: a saved message is waiting for you.");
-    if (this.on) {
-      this.#then(async () => {
-        const wasPushed = (await this.device.shown()).some((n) => n.data.reminder >= reminder);
-        await (wasPushed || this.device.show(location.hostname, body, { room: "", message: 0, reminder }, true));
-      });
-    }
-  }
-
-  closeReminder() {
-    this.#close((n) => n.data.reminder);
-  }
-
   /** @param {Told} t a message of a room that this browser is in */
   heard(t) {
     this.#heard = t;

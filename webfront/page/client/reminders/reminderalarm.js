@@ -2,6 +2,7 @@
 // reveals nothing if the message is erased later.
 
 import { isPaused } from "./remindertimes.js";
+import { say } from "../languages/words.js";
 
 const checkEvery = 1000; // milliseconds. One long timer would be late after the device has slept
 
@@ -15,7 +16,7 @@ export function watchReminders(chat) {
     } else if (JSON.stringify(dueReminders) !== known) {
       known = JSON.stringify(dueReminders);
       chat.draw();
-      notify(chat, Date.parse(dueReminders.at(-1)?.at ?? ""));
+      notify(chat, Date.parse(dueReminders.at(-1)?.at ?? "")).catch(() => {}); // the side bar shows it anyway
     }
   }, checkEvery);
 }
@@ -24,13 +25,31 @@ export function watchReminders(chat) {
  * notify tells of each reminder once in this browser, however many tabs it has and however often they load.
  * @param {import("../shell/chat.js").Chat} chat @param {number} latest the time of a due reminder; NaN: none is due
  */
-function notify({ state, drafts, notices }, latest) {
+async function notify({ state, drafts, notices }, latest) {
+  const { device } = notices;
   if (!latest) {
-    notices.closeReminder();
-  } else if (latest > Number(drafts.read("reminded"))) {
-    drafts.write("reminded", String(latest));
-    if (!isPaused(state.me.preferences ?? {}, new Date())) {
-      notices.remind(latest);
-    }
+    (await shownReminders(device)).forEach((notice) => device.close(notice));
+    return;
   }
+  if (latest <= Number(drafts.read("reminded"))) {
+    return;
+  }
+  drafts.write("reminded", String(latest));
+  if (isPaused(state.me.preferences ?? {}, new Date())) {
+    return;
+  }
+  if (notices.hasSound) {
+    notices.playSound();
+  }
+  const wasPushed = (await shownReminders(device)).some(({ data }) => data.reminder >= latest);
+  if (notices.on && !wasPushed) {
+    const body = say("Reminder: a saved message is waiting for you.");
+    await device.show(location.hostname, body, { room: "", message: 0, reminder: latest }, true);
+  }
+}
+
+/** @param {import("../notifications/device.js").Device} device */
+async function shownReminders(device) {
+  await device.worker(); // it has the notifications of pushes
+  return (await device.shown()).filter(({ data }) => data.reminder);
 }
