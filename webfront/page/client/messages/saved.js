@@ -3,7 +3,6 @@
 import { ask } from "../server/api.js";
 import { el } from "../base/dom.js";
 import { icon } from "../base/icons.js";
-import { onDemand, viewOnDemand } from "../shell/ondemand.js";
 import { toast } from "../base/parts.js";
 import { locales, say } from "../languages/words.js";
 
@@ -36,29 +35,6 @@ export async function changeSaved(action, { room, message }) {
   }
 }
 
-/** @param {State} state @param {SavedMessage} saved */
-export const chooseReminder = (state, saved) =>
-  onDemand(import("../reminders/reminderform.js"), ({ showReminderForm }) => showReminderForm(state, saved));
-
-/**
- * laterItems returns the entries of a message's menu that refer to it from elsewhere. They need a room with history.
- * @param {import("../shell/chat.js").Chat} chat @param {import("../server/api.js").Room} room @param {Message} m
- * @returns {import("../base/parts.js").Item[]}
- */
-export function laterItems(chat, room, m) {
-  const { state } = chat;
-  const saved = { room: room.id, message: m.id };
-  const kept = room.history && !m.erased && !m.withdrawn;
-  const forward = () => onDemand(import("./forward.js"), ({ showForwardForm }) => showForwardForm(chat, saved));
-  return [
-    entryOf(state.me.preferences?.saved, saved)
-      ? { name: say("Remove from saved"), icon: "bookmark", run: () => changeSaved("unsave", saved) }
-      : kept && { name: say("Save for later"), icon: "bookmark", run: () => changeSaved("save", saved) },
-    kept && state.me.format_07 && { name: say("Remind me"), icon: "clock", run: () => chooseReminder(state, saved) },
-    kept && { name: say("Forward"), icon: "forward", run: forward },
-  ];
-}
-
 /** @param {State} state @param {string} room @param {HTMLElement} view of a message @param {Message} m */
 export function showSavedSign({ me: { preferences } }, room, view, m) {
   const sign = view.querySelector(":scope > .saved");
@@ -70,10 +46,4 @@ export function showSavedSign({ me: { preferences } }, room, view, m) {
       view.querySelector("header")?.after(el("small", { class: "saved" }, icon(at ? "clock" : "bookmark"), text));
     }
   }
-}
-
-/** @param {State} state @returns {import("../shell/frame.js").View} */
-export function savedView(state) {
-  const loading = import("./savedlist.js").then((module) => () => module.savedList(state));
-  return viewOnDemand(say("Saved messages"), "bookmark", loading);
 }

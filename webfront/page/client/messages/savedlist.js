@@ -5,7 +5,8 @@ import { fingerprint } from "../search/hits.js";
 import { icon } from "../base/icons.js";
 import { empty, iconButton } from "../base/parts.js";
 import { linkedCard } from "./previews.js";
-import { changeSaved, chooseReminder, entryOf, reminderText } from "./saved.js";
+import { showReminderForm } from "../reminders/reminderform.js";
+import { changeSaved, entryOf, reminderText } from "./saved.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -75,7 +76,7 @@ function savedRow(state, entry, isDue, message) {
         { class: isDue ? "reminder due" : "reminder" },
         icon("clock"),
         el("span", { class: "grow" }, reminderText(entry.at)),
-        message && button(say("Change the time"), () => chooseReminder(state, entry)),
+        message && button(say("Change the time"), () => showReminderForm(state, entry)),
         button(isDue ? say("Done") : say("Remove the reminder"), done),
       ),
     );

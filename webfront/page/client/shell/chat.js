@@ -7,7 +7,7 @@ import { conversationWith, newMessage } from "../people/direct.js";
 import { el, fill } from "../base/dom.js";
 import { Drafts } from "../writing/drafts.js";
 import { Frame } from "./frame.js";
-import { laterItems } from "../messages/saved.js";
+import { laterItems } from "../messages/lateritems.js";
 import { Marks } from "../reading/marks.js";
 import { MemberCounts } from "../rooms/membercounts.js";
 import { linkedPlace, Navigation } from "./navigation.js";

@@ -7,7 +7,6 @@ import { chooseNotifications, roomNotifications } from "../notifications/notific
 import { offerNotifications } from "../notifications/offer.js";
 import { pinsTab } from "../messages/replies.js";
 import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
-import { savedView } from "../messages/saved.js";
 import { Search } from "../search/search.js";
 import { openShortcuts } from "./pageevents.js";
 import { viewOnDemand } from "./ondemand.js";
@@ -42,7 +41,10 @@ function addViews(chat) {
     const loading = import("../threads/threadlist.js").then((module) => () => module.threadsView(chat));
     return viewOnDemand(say("Threads"), "chat", loading);
   };
-  chat.frame.views.saved = () => savedView(chat.state);
+  chat.frame.views.saved = () => {
+    const loading = import("../messages/savedlist.js").then((module) => () => module.savedList(chat.state));
+    return viewOnDemand(say("Saved messages"), "bookmark", loading);
+  };
   chat.frame.views.directory = () => directoryView(chat);
   chat.frame.views.browse = () => browseView(chat);
   chat.frame.views.unread = () => {
