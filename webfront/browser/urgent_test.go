@@ -163,7 +163,7 @@ func TestReadMarkerKeepsUrgentMatchesThatTheTabDoesNotKnow(t *testing.T) {
 	want := func(when string, read uint64, skipped ...uint64) {
 		t.Helper()
 		if mark := h.State().Mark(accountOf("bob"), lobby); mark.Read != read || !slices.Equal(mark.Skipped, skipped) {
-			t.Errorf("%s, Bob has read up to %d except %d, want %d except %d", when, mark.Read, mark.Skipped, read, skipped)
+			t.Errorf("%s, Bob has read %d except %d, want %d except %d", when, mark.Read, mark.Skipped, read, skipped)
 		}
 	}
 	jump := Read{ID: alertOften(4), UnshownFrom: 2, Seen: []uint64{3}}

@@ -121,7 +121,7 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 	}
 }
 
-// Round begins to send the pushes for the messages whose delay is over: for each device and room, those that a Choice takes.
+// Round begins to send the pushes for the messages whose delay is over. A Choice picks them for each device and room.
 // Call it from one goroutine, always with the same context.
 func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	p.sendLastPushes(ctx, now)

@@ -30,7 +30,8 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 	if !p.hasCompiled {
 		p.compileFeeds(st)
 	}
-	if r, _ := st.Room(room); !slices.ContainsFunc(posts, p.matchesNotifying) && st.Notify(&r, p.user) != event.NotifyAll {
+	hasMatch := slices.ContainsFunc(posts, p.matchesNotifying)
+	if r, _ := st.Room(room); !hasMatch && st.Notify(&r, p.user) != event.NotifyAll {
 		return nil // as for nearly all readers of a large room
 	}
 	r, _ := st.Room(room) // this copy is allocated
