@@ -442,7 +442,7 @@ func (s *boxScene) badInput() {
 	s.press("all rows")
 	s.click(pasteBar + `//button[.="Attach as a file"]`)
 	s.press(enterKey)
-	file := map[string]string{elementKey: s.find(article("all rows") + `//a[@download][contains(., "pasted.tsv")]`)}
+	file := map[string]string{elementKey: s.find(article("all rows") + `//a[@download="pasted.tsv"]`)}
 	var got struct{ Same, Ran bool }
 	s.run(&got, `const [link, text] = arguments;
 		return fetch(link.href).then((r) => r.text()).then((file) => ({ same: file === text, ran: "ran" in window }))`,

@@ -283,7 +283,7 @@ func TestS3(t *testing.T) {
 	page.find(`//*[@aria-label="Files"]/li[contains(., "plan.txt") and contains(., "S3")]`)
 	page.enter(box, "the plan"+enterKey)
 	page.find(messages + `//article[@aria-busy="true"][contains(., "S3")]`)
-	page.click(article("look") + `//a[.="a.txt"]`)
+	page.click(article("look") + `//a[@download="a.txt"]`)
 	page.find(`//*[@role="alert"][contains(., "S3")]`)
 
 	b.start()
