@@ -43,9 +43,11 @@ step_accessible() {
   (cd "$bin" && npm pack --silent axe-core@4.14.1 >/dev/null && tar xzf axe-core-4.14.1.tgz package/axe.min.js)
   run_tests ./webfront/realbrowser 'TestAccessible|TestContentPolicyPages|TestWarnBlockAndReport|TestReviewersHour' \
     -axe "$bin/package/axe.min.js" -v
-  run_tests ./webfront/realbrowser 'TestExaminersQuestion|TestTopicFeedsInTheBrowser' \
+  run_tests ./webfront/realbrowser 'TestExaminersQuestion|TestTopicFeedsInTheBrowser|TestCalmSideBar' \
     -axe "$bin/package/axe.min.js" -v
   run_tests ./webfront/realbrowser 'TestDesksDay|TestSideBarSections' -day.messages 200 \
+    -axe "$bin/package/axe.min.js" -v
+  run_tests ./webfront/realbrowser 'TestNotesAndForwarding|TestReminders|TestViewers|TestStartWithoutNetwork' \
     -axe "$bin/package/axe.min.js" -v
   run_tests ./cmd/parley-verify/pagetest 'TestPageIsAccessible$' -axe "$bin/package/axe.min.js" -v
 }
