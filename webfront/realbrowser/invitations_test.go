@@ -28,10 +28,15 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 		t.Helper()
 		alice.find(`//dialog//li[contains(., "` + address + `")][contains(., "` + words + `")]`)
 	}
+	invite := func(address string) {
+		t.Helper()
+		expectRow(address, "Gets a new account.") // the preview moves the button
+		alice.click(`//dialog//button[.="Invite"]`)
+	}
 	alice.click(`//nav//button[.="Invite people"]`)
 	alice.enter(fieldNamed("Mail addresses"), "ann@example.com\ngone@example.com")
 	alice.find(`//dialog//label[.="Invite as guests"][@hidden]`)
-	alice.click(`//dialog//button[.="Invite"]`)
+	invite("ann@example.com")
 	expectRow("ann@example.com", "The invitation is sent.")
 	expectRow("gone@example.com", "no such user")
 	alice.inspect("invitations")
@@ -44,7 +49,7 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 	alice.click(`//dialog//label[.="Invite as guests"]`)
 	alice.click(`//dialog//option[.="Acme"]`)
 	alice.pickDate("2099-06-30")
-	alice.click(`//dialog//button[.="Invite"]`)
+	invite("gina@acme.test")
 	expectRow("gina@acme.test", "The invitation is sent.")
 	expectRow("ann@example.com", "cannot be invited as a guest")
 	alice.inspect("invitations-of-guests")
@@ -52,6 +57,6 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 
 	alice.click(`//nav//button[.="Invite people"]`) // last, because this answer makes all other mails wait
 	alice.enter(fieldNamed("Mail addresses"), "later@example.com")
-	alice.click(`//dialog//button[.="Invite"]`)
+	invite("later@example.com")
 	expectRow("later@example.com", "The invitation waits for the mail server")
 }

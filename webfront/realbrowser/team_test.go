@@ -171,6 +171,7 @@ func TestNewTeam(t *testing.T) {
 	alice.click(`//nav//button[.="Invite people"]`)
 	alice.enter(fieldNamed("Mail addresses"),
 		"José García <jose@example.com>\nTom Baker <tbaker@example.com>\nTom Becker <tom@example.com>")
+	alice.find(`//dialog//ul[count(li)=3]`) // the preview moves the button
 	alice.answer("Invite")
 	alice.find(`//dialog//ul[count(li[contains(., "The invitation is sent.")])=3]`)
 	alice.photograph("invite")
