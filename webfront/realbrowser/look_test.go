@@ -83,7 +83,7 @@ func zoom(b *browser) {
 		b.t.Helper()
 		b.wait(what, func() bool {
 			var n int
-			b.run(&n, `return document.querySelector("dialog img").width`)
+			b.run(&n, `return document.querySelector("dialog img")?.width ?? 0`) // the dialog is loaded on demand
 			return right(n)
 		})
 	}
