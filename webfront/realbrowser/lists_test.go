@@ -148,7 +148,7 @@ func (o *office) joining() {
 	ops := o.room("ops")
 	laptop.find(listed("Rooms to join", "Lobby"))
 	o.post(ops, "@bob, can you sign this?")
-	phone.find(listed("Rooms", "ops") + `[@aria-description="mentions you"]`)
+	phone.find(listed("Rooms", "ops") + `[@aria-description="1 unread, mentions you"]`)
 	laptop.click(`//nav//a[.="Mentions"]`)
 	laptop.click(`//main//a[contains(., "can you sign this")][contains(., "Unread")]`)
 	laptop.find(`//main/header//button[.="Join"]`)
