@@ -94,6 +94,7 @@ func TestKeyboard(t *testing.T) {
 	b.click(`//button[@aria-label="Back to the rooms"]`)
 	fits("the list of rooms")
 	b.account("Notifications")
+	b.find(`//dialog//textarea`) // the form is loaded on demand
 	fits("notices")
 	b.press(escapeKey)
 	b.account("Sign out")
