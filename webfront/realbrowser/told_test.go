@@ -107,6 +107,7 @@ func TestToldAndAccount(t *testing.T) {
 	bob.answer("Close")
 
 	bob.account("Change password")
+	bob.find(`//dialog//input[@type="password"]`) // the form is loaded on demand
 	bob.press("wrong" + tabKey + "a new one" + tabKey + "a new one" + enterKey)
 	bob.find(`//dialog//*[@role="alert"][.="The current password is wrong."]`)
 	bob.press("parley" + enterKey)
@@ -121,7 +122,7 @@ func TestToldAndAccount(t *testing.T) {
 	bob.click(`//dialog//label[.=" Dark"]`)
 	bob.click(`//dialog//label[@lang="ar"]`)
 	bob.answer("Save")
-	bob.find(`/html[@data-theme="dark"][@dir="rtl"]//nav//p[.="تُؤرشَف المحادثات."]`)
+	bob.find(`/html[@data-theme="dark"][@dir="rtl"]//nav//small[.="تُؤرشَف المحادثات."]`)
 	second.find(`/html[@data-theme="dark"]`)
 	second.call("POST", "/refresh", nil, nil)
 	second.find(`/html[@lang="ar"]//nav`)
