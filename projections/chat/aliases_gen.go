@@ -1649,6 +1649,11 @@ func (s *State) HasGuests() bool {
 	return s.state.HasGuests()
 }
 
+// HasStream reports whether the browser of a sign-in has an open stream. A stream ends with the run of its node.
+func (s *State) HasStream(in *SignedIn) bool {
+	return s.state.HasStream(in)
+}
+
 // Hash returns the SHA-256 over all rows in key order, each key and value preceded by its length. It is equal on all
 // nodes at the same offset. It reads the whole state.
 func (s *State) Hash() [32]byte {
@@ -1825,6 +1830,11 @@ func (s *State) MayCreateIn(id event.CategoryID, user event.Principal) bool {
 // MayOpenDirect reports whether a category allows a user direct conversations.
 func (s *State) MayOpenDirect(user event.Principal) bool {
 	return s.state.MayOpenDirect(user)
+}
+
+// MayOpenNotes reports whether a user can have notes to themselves. A guest category takes none.
+func (s *State) MayOpenNotes(user event.Principal) bool {
+	return s.state.MayOpenNotes(user)
 }
 
 // MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version

@@ -133,10 +133,22 @@ func TestBrowse(t *testing.T) {
 func TestNotesToOneself(t *testing.T) {
 	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	offersNotes := func() bool {
+		var me Me
+		alice.ask("GET", "/me", nil, &me, 200)
+		return me.Notes
+	}
+	h.admitGuest(t)
 	alice.ask("POST", "/direct", body{"notes": true}, nil, 403)
+	if offersNotes() {
+		t.Error("notes are offered although only a guest category allows direct conversations")
+	}
 	g, _ := h.State().CategoryByName("General")
 	g.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: g.ID, Info: g.Info})
+	if !offersNotes() || h.State().MayOpenNotes(guestURI) {
+		t.Error("notes must be offered to staff, and not to guests")
+	}
 	alice.ask("POST", "/direct", body{"notes": true, "with": []string{"bob"}}, nil, 400)
 	var notes, again Room
 	alice.ask("POST", "/direct", body{"notes": true}, &notes, 200)

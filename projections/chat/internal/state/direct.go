@@ -33,3 +33,8 @@ func (s *State) directPlaces(people []event.Principal, withGuest bool) (all []*C
 func (s *State) MayOpenDirect(user event.Principal) bool {
 	return len(s.directPlaces([]event.Principal{user}, s.HasGuests())) > 0
 }
+
+// MayOpenNotes reports whether a user can have notes to themselves. A guest category takes none.
+func (s *State) MayOpenNotes(user event.Principal) bool {
+	return s.Uses(event.Format07) && !s.IsGuest(user) && len(s.DirectPlaces(user)) > 0
+}

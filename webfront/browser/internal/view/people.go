@@ -131,6 +131,7 @@ type Me struct {
 	MustAcceptNotice bool `json:"must_accept_notice,omitempty"`
 
 	Nameless bool `json:"nameless,omitempty"` // the user may enter their own name
+	Notes    bool `json:"notes,omitempty"`    // the user may write notes to themselves
 
 	// TopicFeeds is nil until the pool can store them. The pointer keeps Me comparable, as it was released.
 	TopicFeeds *[]TopicFeed `json:"topic_feeds,omitempty"`
@@ -155,7 +156,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		FixedPicture: st.HasDirectoryPicture(p),
 
 		StatusUntil: profile.StatusUntil, RoomManagementURL: l.RoomManagementURL,
-		Nameless: chat.CheckNameless(st, p) == nil, TopicFeeds: topicFeedsOf(st, p),
+		Nameless: chat.CheckNameless(st, p) == nil, Notes: st.MayOpenNotes(p), TopicFeeds: topicFeedsOf(st, p),
 	}
 }
 

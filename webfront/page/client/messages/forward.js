@@ -6,7 +6,7 @@ import { button, el, fill } from "../base/dom.js";
 import { isInputMethodKey } from "../base/keyboard.js";
 import { dialog, initials, toast } from "../base/parts.js";
 import { conversationWith } from "../people/direct.js";
-import { hasNotes, markedName, onlyPartner } from "../people/partners.js";
+import { markedName, onlyPartner } from "../people/partners.js";
 import { roomIcon } from "../rooms/header.js";
 import { matcher, Rank } from "../search/match.js";
 import { compare, say } from "../languages/words.js";
@@ -35,7 +35,7 @@ function destinations({ state, drafts }, text, people) {
     const [name, sign] = partner ? [markedName(partner), initials(partner, "small")] : [room.name, roomIcon(room)];
     return { name: room.notes ? room.name : name, sign, find: async () => ({ ...room }) };
   });
-  if (hasNotes(state.me) && !rooms.some((r) => r.notes)) {
+  if (state.me.notes && !rooms.some((r) => r.notes)) {
     own.push({ name: say("Notes to myself"), sign: initials(state.me, "small"), find: () => conversationWith([]) });
   }
   const rank = text ? matcher(text) : () => Rank.whole;

@@ -2,7 +2,7 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { accountBadge, hasNotes, personSummary } from "./partners.js";
+import { accountBadge, personSummary } from "./partners.js";
 import { isAccount } from "./person.js";
 import { dialog, popup, renewPictures } from "../base/parts.js";
 import { People } from "./people.js";
@@ -55,7 +55,7 @@ export function newMessage(me, open) {
     me.archived && el("span", { class: "archived" }, say("Conversations are archived.")),
   );
   const buttons = [
-    hasNotes(me) && button(say("Notes to myself"), () => openWith([])),
+    me.notes && button(say("Notes to myself"), () => openWith([])),
     button(say("Cancel"), () => view.close()),
     el("button", { type: "submit", class: "main" }, say("Open conversation")),
   ];
@@ -75,7 +75,7 @@ export function personCard(name, me, write) {
     write(named);
   };
   const isMe = named.address === me.address;
-  const mayWrite = isMe ? hasNotes(me) : me.direct && isAccount(named);
+  const mayWrite = isMe ? me.notes : me.direct && isAccount(named);
   const action = mayWrite && button(isMe ? say("Notes to myself") : say("Send a message"), send, { class: "main" });
   const dot = isAccount(named) && presenceDot(named.address, "labelled");
   const summary = personSummary(named, dot, action);

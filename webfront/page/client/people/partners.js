@@ -11,9 +11,6 @@ import { say } from "../languages/words.js";
 /** @param {Room} room @returns {Person | undefined} the other person, if it is a conversation of two */
 export const onlyPartner = (room) => (room.with?.length === 1 ? room.with[0] : undefined);
 
-/** @param {import("../server/api.js").Me} me @returns whether the user can write notes to themselves */
-export const hasNotes = (me) => Boolean(me.format_07 && me.direct && !me.guest);
-
 /** @param {Room} room @param {Person} person */
 export const hasLeft = (room, person) => room.left?.some((p) => p.address === person.address) ?? false;
 

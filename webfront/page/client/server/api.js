@@ -12,7 +12,7 @@ import { say } from "../languages/words.js";
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, format_06?: boolean, format_07?: boolean, title?: string,
  *   status?: string, fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean,
- *   status_until?: string, room_management_url?: string, must_enrol?: boolean, must_accept_notice?: boolean, nameless?: boolean,
+ *   status_until?: string, room_management_url?: string, must_enrol?: boolean, must_accept_notice?: boolean, nameless?: boolean, notes?: boolean,
  *   topic_feeds?: TopicFeed[]}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,

@@ -13,7 +13,6 @@ import { viewOnDemand } from "./ondemand.js";
 import { roomActions } from "../rooms/roomactions.js";
 import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
 import { directoryView } from "../people/directory.js";
-import { hasNotes } from "../people/partners.js";
 import { editProfile } from "../account/profile.js";
 import { say } from "../languages/words.js";
 
@@ -67,7 +66,7 @@ function addAccountItems(chat) {
   const { offer } = chat;
   chat.frame.account.push(() => [
     chat.state.me.format_05 && { name: say("Profile"), icon: "user", run: () => editProfile(chat.state) },
-    hasNotes(chat.state.me) && { name: say("Notes to myself"), icon: "edit", run: () => chat.writeTo(chat.state.me) },
+    chat.state.me.notes && { name: say("Notes to myself"), icon: "edit", run: () => chat.writeTo(chat.state.me) },
     { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(chat) },
     ...accountItems(chat),
   ]);
