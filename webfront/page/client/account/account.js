@@ -2,6 +2,7 @@
 
 import { toast } from "../base/parts.js";
 import { prefer, why } from "./forms.js";
+import { onDemand } from "../shell/ondemand.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat */
@@ -36,29 +37,20 @@ export function compactItem({ state, list }) {
 }
 
 /** @param {(module: typeof import("./accountforms.js")) => unknown} use */
-const withForms = (use) => import("./accountforms.js").then(use, () => toast(say("The server cannot be reached.")));
+const withForms = (use) => onDemand(import("./accountforms.js"), use);
 
 function openFactors() {
-  import("../signin/factors.js").then(
-    ({ manageFactors }) => manageFactors(),
-    () => toast(say("The server cannot be reached.")),
-  );
+  onDemand(import("../signin/factors.js"), ({ manageFactors }) => manageFactors());
 }
 
 /** @param {Chat} chat */
 function openDevicePasswords(chat) {
-  import("./devicepasswords.js").then(
-    ({ makeDevicePassword }) => makeDevicePassword(chat),
-    () => toast(say("The server cannot be reached.")),
-  );
+  onDemand(import("./devicepasswords.js"), ({ makeDevicePassword }) => makeDevicePassword(chat));
 }
 
 /** @param {Chat} chat */
 function openDoNotDisturb({ state }) {
-  import("../notifications/donotdisturb.js").then(
-    ({ chooseDoNotDisturb }) => chooseDoNotDisturb(state),
-    () => toast(say("The server cannot be reached.")),
-  );
+  onDemand(import("../notifications/donotdisturb.js"), ({ chooseDoNotDisturb }) => chooseDoNotDisturb(state));
 }
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */

@@ -21,6 +21,7 @@ import { userIsWatching } from "../reading/watching.js";
 import { markAllAsRead } from "../reading/catchup.js";
 import { topicFeedAddress, topicFeedName } from "../topicfeeds/naming.js";
 import { editOrCreateRoom } from "./roomform.js";
+import { onDemand } from "../shell/ondemand.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
@@ -36,8 +37,7 @@ const action = (sign, name, onclick) =>
   el("button", { type: "button", class: "entry", onclick }, icon(sign), el("span", { class: "name cut" }, name));
 
 /** @param {(module: typeof import("./ownsections.js")) => unknown} use */
-const withOwnSections = (use) =>
-  import("./ownsections.js").then(use, () => toast(say("The server cannot be reached.")));
+const withOwnSections = (use) => onDemand(import("./ownsections.js"), use);
 
 /** RoomList is the navigation. */
 export class RoomList {
@@ -73,10 +73,7 @@ export class RoomList {
     this.links = this.#catalogues.map(iconLink);
     const mayInvite = chat.state.me.may_invite && chat.offer.console && !chat.state.me.guest;
     const invite = () =>
-      import("../people/invite.js").then(
-        ({ invitePeople }) => invitePeople(chat, Boolean(chat.offer.mail)),
-        () => toast(say("The server cannot be reached.")),
-      );
+      onDemand(import("../people/invite.js"), ({ invitePeople }) => invitePeople(chat, Boolean(chat.offer.mail)));
     this.invite = el("div", { class: "list-end" }, mayInvite && action("plus", say("Invite people"), invite));
     this.#addSection("waiting", "", say("Direct messages")).header.remove(); // their faces say what they are
     this.#addSection("favourites", "favourites", say("Favourites"));

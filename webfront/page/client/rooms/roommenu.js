@@ -3,6 +3,7 @@
 import { button } from "../base/dom.js";
 import { iconButton, toast } from "../base/parts.js";
 import { muted } from "../reading/unread.js";
+import { onDemand } from "../shell/ondemand.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../reading/marks.js").Marks} Marks */
@@ -65,10 +66,7 @@ export function listItems(marks, room) {
 
 /** @param {string} room @param {Element} anchor of the dialog @param {Date} [shown] the day that it begins with */
 export function chooseDate(room, anchor, shown) {
-  import("../messages/jump.js").then(
-    ({ jumpToDate }) => jumpToDate(room, anchor, shown),
-    () => toast(say("The server cannot be reached.")),
-  );
+  onDemand(import("../messages/jump.js"), ({ jumpToDate }) => jumpToDate(room, anchor, shown));
 }
 
 /** @param {Room} room @param {Element} anchor of the dialog @returns {import("../base/parts.js").Item} */

@@ -2,7 +2,8 @@
 
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
-import { empty, iconButton, menu, toast } from "../base/parts.js";
+import { empty, iconButton, menu } from "../base/parts.js";
+import { onDemand } from "../shell/ondemand.js";
 import { say } from "../languages/words.js";
 import { topicFeedCounts } from "../reading/summary.js";
 import { countBadge, ListSection } from "../rooms/listsection.js";
@@ -11,7 +12,7 @@ import { topicFeedAddress, topicFeedName } from "./naming.js";
 /** @typedef {import("../server/api.js").TopicFeed} TopicFeed */
 
 /** @param {(module: typeof import("./topicfeedforms.js")) => unknown} use */
-const withForms = (use) => import("./topicfeedforms.js").then(use, () => toast(say("The server cannot be reached.")));
+const withForms = (use) => onDemand(import("./topicfeedforms.js"), use);
 
 /** @param {number} n */
 const countText = (n) => (n > 0 ? say("New matches: {0}", n > 99 ? "99+" : n) : "");
