@@ -209,6 +209,25 @@ func TestLaterMessageHidesNoUrgentNotification(t *testing.T) {
 	}
 }
 
+// A follower hears of a reply at once, but of the room's other messages only with the next digest.
+func TestReplyHidesNoUrgentNotification(t *testing.T) {
+	h := newHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	question := bob.says(lobby, "what do we sell?")
+	bob.ask("PATCH", "/me/preferences", body{"words": []string{"bond"}}, nil, 200)
+	bob.inLobby("leave")
+	bob.listen()
+	alice.alerts(lobby, "stop all orders")
+	alice.replies(lobby, question, "nothing")
+	if got := bob.notified(false); got != "reply topic_feed" {
+		t.Errorf("after an important message and a reply, Bob is told for %q", got)
+	}
+	alice.replies(lobby, question, "the bond")
+	if got := bob.notified(false); got != "word" {
+		t.Errorf("after a reply with one of his words, Bob is told for %q", got)
+	}
+}
+
 func TestImportantMessagesNotifyByDefaultAfterTheUpgrade(t *testing.T) {
 	pool := admintest.NewBefore03(t, "")
 	pool.RaiseFormat(t, event.Format06)

@@ -25,9 +25,15 @@ type Notice struct {
 	prepared *search.Prepared
 }
 
-// Prepared returns the message of a notices.Posted for the matchers of all listeners.
+// Prepared returns the message of a notices.Posted or a Replied for the matchers of all listeners.
 func (n *Notice) Prepared() *search.Prepared {
-	n.prepare.Do(func() { n.prepared = search.Prepare(n.News.(*notices.Posted).Event) })
+	n.prepare.Do(func() {
+		if reply, isReply := n.News.(*Replied); isReply {
+			n.prepared = search.Prepare(reply.Event)
+		} else {
+			n.prepared = search.Prepare(n.News.(*notices.Posted).Event)
+		}
+	})
 	return n.prepared
 }
 

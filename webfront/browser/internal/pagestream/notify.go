@@ -27,10 +27,10 @@ func senderOf(st *chat.State, e *event.Envelope) []view.Person {
 // wanted returns the events for those of some new messages of a room that the user wants to be told of: the urgent
 // ones, and the newest. Mentions have their own.
 func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) (out []Told) {
-	if !p.hasCompiled {
-		p.compileFeeds(st)
-	}
-	hasMatch := slices.ContainsFunc(posts, p.matchesNotifying)
+	feeds := p.notifyingFeeds(st)
+	hasMatch := slices.ContainsFunc(posts, func(n *hub.Notice) bool {
+		return slices.ContainsFunc(feeds, func(feed *topicfeeds.Feed) bool { return feed.Matches(n.Prepared()) })
+	})
 	if r, _ := st.Room(room); !hasMatch && st.Notify(&r, p.user) != event.NotifyAll {
 		return nil // as for nearly all readers of a large room
 	}
@@ -40,14 +40,14 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 	for _, n := range slices.Backward(posts) {
 		m := n.News.(*notices.Posted)
 		id := m.Message.MessageID
-		if id <= notified || m.Event.By == p.user || m.Message.Replaces.Any() {
+		if id <= notified.urgent || m.Event.By == p.user || m.Message.Replaces.Any() {
 			continue
 		}
-		why, topicFeed := wish.Of(p.notifying, n.Prepared)
-		if !why.Covers(m.Message) || !chosen.Takes(why) {
+		why, topicFeed := wish.Of(feeds, n.Prepared)
+		if !why.Covers(m.Message) || !why.IsUrgent() && id <= notified.any || !chosen.Takes(why) {
 			continue
 		}
-		p.noteNotified(room, max(id, p.notified[room]))
+		p.noteNotified(room, id, why)
 		if !slices.Contains(p.mentions[room], id) {
 			t := notification(st, m.Event, id, why)
 			t.TopicFeed = topicFeed
@@ -58,13 +58,26 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 	return out
 }
 
-func (p *Stream) matchesNotifying(n *hub.Notice) bool {
-	return slices.ContainsFunc(p.notifying, func(feed *topicfeeds.Feed) bool { return feed.Matches(n.Prepared()) })
+// notifyingFeeds returns the user's topic feeds that notify.
+func (p *Stream) notifyingFeeds(st *chat.State) []*topicfeeds.Feed {
+	if !p.hasCompiled {
+		p.compileFeeds(st)
+	}
+	return p.notifying
 }
 
-func (p *Stream) noteNotified(room event.RoomID, id uint64) {
+// notifiedUpTo has the newest message of a room that the user has wanted for another reason than a mention, and the
+// newest urgent one. They differ because a reply in a followed thread overtakes the messages that wait for a digest.
+type notifiedUpTo struct{ any, urgent uint64 }
+
+func (p *Stream) noteNotified(room event.RoomID, id uint64, why notify.Reason) {
 	if p.notified == nil {
-		p.notified = map[event.RoomID]uint64{}
+		p.notified = map[event.RoomID]notifiedUpTo{}
 	}
-	p.notified[room] = id
+	notified := p.notified[room]
+	notified.any = max(notified.any, id)
+	if why.IsUrgent() {
+		notified.urgent = max(notified.urgent, id)
+	}
+	p.notified[room] = notified
 }

@@ -123,7 +123,7 @@ type Stream struct {
 	at       event.Offset              // of the last notice
 	listed   map[event.RoomID]uint64   // the rooms of its list, each with the newest message when it was told of the room
 	mentions map[event.RoomID][]uint64 // the messages that it was told of because they mention the user
-	notified map[event.RoomID]uint64   // the newest message that the user has wanted for another reason
+	notified map[event.RoomID]notifiedUpTo
 
 	searched map[event.RoomID]bool // rooms in which the browser's searches or topic feeds have found messages
 
@@ -185,7 +185,7 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 	case *hub.Mentioned:
 		own = p.mentioned(st, news)
 	case *hub.Replied:
-		own = p.replied(st, news)
+		own = p.replied(st, n, news)
 	case *hub.ThreadMarked:
 		own = p.threadChanged(st, n.Room, news.Root)
 	case *hub.ThreadsMoved:

@@ -61,7 +61,7 @@ func (p *Stream) threadsMoved(st *chat.State) []Told {
 }
 
 // replied returns the events for a reply in a thread that the user follows.
-func (p *Stream) replied(st *chat.State, reply *hub.Replied) []Told {
+func (p *Stream) replied(st *chat.State, n *hub.Notice, reply *hub.Replied) []Told {
 	e, id := reply.Event, reply.Message.MessageID
 	r, _ := st.Room(e.Room)
 	roots, _, err := p.reader.ThreadsOf(p.ctx, e.Room, []uint64{id})
@@ -70,10 +70,14 @@ func (p *Stream) replied(st *chat.State, reply *hub.Replied) []Told {
 		return nil
 	}
 	out := p.threadChanged(st, e.Room, roots[id])
-	isTold := e.By == p.user || slices.Contains(p.mentions[e.Room], id) || id <= p.notified[e.Room]
+	isTold := e.By == p.user || slices.Contains(p.mentions[e.Room], id) || id <= p.notified[e.Room].any
 	mark := st.Mark(p.user, e.Room) // after a lag of the index, the user may have read the reply already
-	if !isTold && !mark.HasSeen(id) && notify.WishOf(st, &r, p.user, false).Mentions {
-		p.noteNotified(e.Room, id)
+	wish := notify.WishOf(st, &r, p.user, false)
+	if isTold || mark.HasSeen(id) || !wish.Mentions {
+		return out
+	}
+	if why, _ := wish.Of(p.notifyingFeeds(st), n.Prepared); !why.IsUrgent() { // otherwise wanted tells of it
+		p.noteNotified(e.Room, id, notify.Reply)
 		out = append(out, notification(st, e, id, notify.Reply))
 	}
 	return out
