@@ -132,7 +132,8 @@ func (c *chance) ofUsers() (event.Principal, chat.Command) {
 	in := list(room)
 	return who, pick[chat.Command](c, &chat.Join{Rooms: append(in, c.roomID(), c.roomID()), Batch: true}, &chat.Join{Rooms: in}, &chat.Post{Room: room, Text: "x"},
 		&chat.ReadHistory{Room: room, Last: 1}, &chat.SearchMessages{Rooms: in, Query: event.Query{Text: "x"}, Limit: 1, Shown: list(event.Hit{Room: room, MessageID: 1})},
-		&chat.DownloadFile{Room: room, File: guid[event.FileID](1)}, pick[chat.Command](c, &chat.Part{Rooms: in}, c.openDirect(who)))
+		&chat.DownloadFile{Room: room, File: guid[event.FileID](1)},
+		pick[chat.Command](c, &chat.Part{Rooms: in}, c.openDirect(who)))
 }
 
 // openDirect asks for a conversation with somebody, which is the user's notes if chance picks the user.

@@ -124,7 +124,10 @@ func (s calmScene) showsUrgentSignsAndCoversNothing() {
 	var faults []string
 	s.run(&faults, `return (async () => {
 		const list = document.querySelector(".roomlist"), faults = [];
-		const middle = (e) => { const at = e.getBoundingClientRect(); return [at.x + at.width / 2, at.y + at.height / 2]; };
+		const middle = (e) => {
+			const at = e.getBoundingClientRect();
+			return [at.x + at.width / 2, at.y + at.height / 2];
+		};
 		const isOnTop = (e) => document.elementFromPoint(...middle(e))?.closest("a") === e.closest("a");
 		for (let top = 0; top < list.scrollHeight; top += 97) {
 			list.scrollTop = top;
@@ -140,7 +143,6 @@ func (s calmScene) showsUrgentSignsAndCoversNothing() {
 	if len(faults) > 0 {
 		s.t.Errorf("covered or out of view: %q", faults)
 	}
-
 }
 
 func (s calmScene) hasContextMenus() {

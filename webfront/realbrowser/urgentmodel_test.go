@@ -53,7 +53,8 @@ func (m *readModel) visitImportant(d *modelDevice, _ screen) {
 	for _, message := range want {
 		d.find(fmt.Sprintf(`%s//a[@href="#%s"]/span[.="New"]`, matchList, message.key()))
 	}
-	d.waitUntilTrue(`return document.querySelectorAll("[aria-label=Matches] .fresh").length === arguments[0]`, len(want))
+	d.waitUntilTrue(`return document.querySelectorAll("[aria-label=Matches] .fresh").length === arguments[0]`,
+		len(want))
 	d.waitUntilTrue(`return matchesOnScreen().includes(arguments[0])`, want[0].key())
 	d.atRest()
 	d.goBack()

@@ -56,7 +56,8 @@ func compareNewMatchesWithLists(w *world, complain complaint) {
 				}
 			}
 			if count := told.Counts[feed.ID]; count != min(len(named), 100) {
-				complain("a topic feed counts other matches than it names", "%s of %s: %d, %v", feed.ID, p, count, named)
+				complain("a topic feed counts other matches than it names",
+					"%s of %s: %d, %v", feed.ID, p, count, named)
 			}
 			list := w.search(p.browser, "topic_feed="+feed.ID)
 			for _, h := range list.Hits {

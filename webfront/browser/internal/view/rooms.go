@@ -75,7 +75,7 @@ type Room struct {
 	Guests []string `json:"guests,omitempty"` // the domains of the guests who can read it
 	Member bool     `json:"member,omitempty"` // the user has the role, which leaving the room does not end
 
-	Notes bool `json:"notes,omitempty"` // it is the user's notes to themselves, and With has only the user
+	Notes bool `json:"notes,omitempty"` // these are the user's notes, and With has only the user
 }
 
 // RoomOf returns a room as a user sees it.

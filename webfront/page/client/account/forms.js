@@ -34,7 +34,10 @@ export function form(title, body, save, submit = say("Save")) {
   confirmDiscard(view);
 }
 
-/** @param {string} legend @param {string} name @param {Record<string, string>} labels by value @param {string} chosen */
+/**
+ * @param {string} legend @param {string} name @param {Record<string, string>} labels by value
+ * @param {string} chosen
+ */
 export function choices(legend, name, labels, chosen) {
   const lines = Object.entries(labels).map(([value, label]) =>
     el("label", { class: "check" }, el("input", { type: "radio", name, value, checked: value === chosen }), " ", label),

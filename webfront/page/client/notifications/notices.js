@@ -198,8 +198,8 @@ export class Notices {
   }
 
   /**
-   * isOver ends the notification of an urgent message when the page no longer counts it. A
-   * thread that the user does not follow has no unread replies, so what this tab has shown of it stays.
+   * isOver ends the notification of an urgent message when the page no longer counts it. A thread that the user
+   * does not follow has no unread replies, so what this tab has shown of it stays.
    * @param {Notification} notice
    */
   #isOver({ data, tag }) {

@@ -7,7 +7,7 @@ import { say } from "../languages/words.js";
 /**
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {import("../shell/state.js").State} State
- * @typedef {{rooms?: object[], threads?: object[], topic_feeds?: Record<string, number>}} Undo as the server has answered
+ * @typedef {{rooms?: object[], threads?: object[], topic_feeds?: Record<string, number>}} Undo as the server sent it
  */
 
 const undoOfferedFor = 15_000; // milliseconds; the view offers it for as long as the page is open

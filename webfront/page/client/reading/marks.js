@@ -24,7 +24,7 @@ export const failed = (e) => toast(e instanceof Error ? e.message : String(e));
 export class Marks {
   /** @type {Map<string, {timer: number, at: number, told: string, sent?: Promise<unknown>}>} what the server was told: the last message that was read, and skipped mentions */
   #told = new Map();
-  /** @type {Map<string, Set<number>>} mentions and matches that were in view, by room: the server may not know it yet */
+  /** @type {Map<string, Set<number>>} by room, awaited messages that were in view: the server may not know it yet */
   #seen = new Map();
   /** @type {Map<string, number[]>} messages that were in view, until the server is told */
   #unreported = new Map();
@@ -273,7 +273,7 @@ export class Marks {
   }
 
   /**
-   * tell tells the server what the user has read: soon, or at once. Awaited messages stay unseen.
+   * tell tells the server what the user has read: soon, or at once. Awaited messages (State.awaitedIn) stay unseen.
    * @param {string} id @param {boolean} [now]
    */
   async tell(id, now = false) {
@@ -352,7 +352,8 @@ export class Marks {
   }
 
   /**
-   * readAll marks rooms, their threads and topic feeds as read, but not what arrives after the call. The stream tells the result.
+   * readAll marks rooms, their threads and topic feeds as read, but not what arrives after the call.
+   * The stream tells the result.
    * @param {Room[]} rooms
    * @param {{topicFeeds?: string[], keepUrgent?: boolean, offerUndo?: boolean}} options
    * @returns {Promise<boolean>} whether it has succeeded with something that can be undone

@@ -17,7 +17,7 @@ export class RoomPosition {
    */
   constructor(user, target, resumed) {
     this.user = user;
-    this.seeksMentions = !resumed; // without a target, the view begins at a mention that was skipped
+    this.seeksUrgent = !resumed; // without a target, the view begins at an urgent message that was skipped
     this.target = resumed?.message === null ? null : target;
     this.linked = target !== null; // otherwise the page itself chooses any target
     this.resumed = resumed?.message ? { id: resumed.message, offset: resumed.offset, wasAtEnd: resumed.atEnd } : null;
@@ -27,7 +27,7 @@ export class RoomPosition {
   forgetTarget() {
     this.target = null;
     this.resumed = null;
-    this.seeksMentions = false;
+    this.seeksUrgent = false;
   }
 
   /** @param {Timeline} line was drawn */
@@ -37,20 +37,20 @@ export class RoomPosition {
   }
 
   /**
-   * aim settles the target. A link to a correction leads to the first version, in whose place it is shown. Without a link, the target
-   * is the oldest mention that was not in view although newer messages count as read.
-   * @param {Timeline} line @param {number[]} mentions
+   * aim settles the target. A link to a correction leads to the first version, in whose place it is shown. Without a
+   * link, the target is the oldest urgent message that was not in view although newer messages count as read.
+   * @param {Timeline} line @param {number[]} urgent
    * @returns {number | null} a message to fetch first; null: the view can be placed
    */
-  aim(line, mentions) {
+  aim(line, urgent) {
     const asked = this.target;
     if (this.resumed) {
       return null;
     }
     if (asked !== null) {
       this.target = line.messages.find((m) => m.id === asked && m.hidden)?.replaces ?? asked;
-    } else if (this.seeksMentions) {
-      const places = mentions.map((id) => this.placeOf(line, id));
+    } else if (this.seeksUrgent) {
+      const places = urgent.map((id) => this.placeOf(line, id));
       const isFolded = (/** @type {number} */ id) => line.room.folded?.some(([from, to]) => from <= id && id <= to);
       const skipped = places.filter((id) => id <= line.room.read && !isFolded(id));
       this.target = skipped.length > 0 && line.room.history ? Math.min(...skipped) : null;
@@ -73,13 +73,13 @@ export class RoomPosition {
   }
 
   /**
-   * meet returns the mentions that are in view, and the places of the others: above, below, or in folded replies.
-   * @param {Timeline} line @param {number[]} mentions
-   * @param {(id: number) => "above" | "in" | "below" | null} side of the view on which a message is; null: it is not drawn
+   * meet returns which of some messages are in view, and the places of the others: above, below, or in folded replies.
+   * @param {Timeline} line @param {number[]} ids
+   * @param {(id: number) => "above" | "in" | "below" | null} side of the view on which a message is; null: not drawn
    */
-  meet(line, mentions, side) {
+  meet(line, ids, side) {
     const isFolded = (/** @type {number} */ id) => Boolean(line.room.folds) && id <= line.newest && !line.find(id);
-    const all = mentions.map((id) => {
+    const all = ids.map((id) => {
       const place = this.placeOf(line, id);
       const undrawn = isFolded(place) ? "folded" : "below";
       return { id, place, side: side(place) ?? (line.above(place) ? "above" : undrawn) };

@@ -1,5 +1,5 @@
-// The buttons that float over a list and lead to what is out of view: unread and urgent messages above
-// or below, and the newest messages.
+// The buttons that float over a list and lead to what is out of view: unread and urgent messages above or below, and
+// the newest messages.
 
 import { button, el, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
@@ -46,7 +46,7 @@ export class Signposts {
     setText(this.#unread, unread > 0 ? say("Unread above: {0} ↑", countText(unread)) : "");
   }
 
-  /** @param {string} room @param {Record<"above" | "below" | "folded", number[]>} ids of messages that are out of view */
+  /** @param {string} room @param {Record<"above" | "below" | "folded", number[]>} ids of messages out of view */
   showUrgent(room, { above, below, folded }) {
     this.#urgentInThreads.hidden = folded.length === 0;
     if (folded.length > 0) {

@@ -41,7 +41,10 @@ const sum = (all) =>
     nothing,
   );
 
-/** @param {State} state @param {Room} room In a muted room, and in one that is not the user's, only urgent ones count. */
+/**
+ * roomCounts counts only the urgent messages of a room that is muted, or is not the user's.
+ * @param {State} state @param {Room} room
+ */
 export function roomCounts(state, room) {
   const urgent = state.urgentIn(room.id).length;
   const all = Math.max(muted(room) ? 0 : unread(room), urgent);

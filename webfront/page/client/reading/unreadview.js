@@ -9,7 +9,7 @@ import { roomIcon } from "../rooms/header.js";
 import { empty, iconButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {import("./summary.js").RoomRow} Waiting @typedef {import("../shell/chat.js").Chat} Chat */
+/** @typedef {import("./summary.js").RoomRow} RoomRow @typedef {import("../shell/chat.js").Chat} Chat */
 
 /**
  * keepOrder leaves the rows that are shown in their order, and puts others after them.
@@ -57,7 +57,7 @@ class Line {
     }
   }
 
-  /** @param {Waiting} waiting */
+  /** @param {RoomRow} row */
   show({ room, ...counts }) {
     const shows = JSON.stringify([room.name, room.privacy, room.read_only, counts]);
     if (shows === this.#drawn) {
@@ -146,7 +146,7 @@ export class UnreadView {
     }
   }
 
-  /** @param {Waiting[]} rows @param {boolean} keepsOrder */
+  /** @param {RoomRow[]} rows @param {boolean} keepsOrder */
   #showRooms(rows, keepsOrder) {
     const known = this.#lines;
     this.#lines = new Map();
@@ -173,7 +173,7 @@ export class UnreadView {
     this.#feeds.hidden = rows.length === 0;
   }
 
-  /** @param {Waiting[]} rooms @param {import("./summary.js").TopicFeedRow[]} feeds */
+  /** @param {RoomRow[]} rooms @param {import("./summary.js").TopicFeedRow[]} feeds */
   #showHead(rooms, feeds) {
     const { state, marks } = this.chat;
     const isEmpty = rooms.length + feeds.length === 0;

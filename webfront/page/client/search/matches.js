@@ -95,7 +95,8 @@ export function phrasePlaces(text, phrases) {
 }
 
 /**
- * places returns where the words are in a text, in its order: at the beginning of other words, or inside of them if there is no such place.
+ * places returns where the words are in a text, in its order: at the beginning of other words, or inside of them if
+ * there is no such place.
  * @param {string} text @param {string} wanted
  * @returns {[number, number][]}
  */

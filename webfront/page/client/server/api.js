@@ -47,7 +47,7 @@ import { say } from "../languages/words.js";
  *   folded?: Record<string, number[]>, personal?: Record<string, number[]>,
  *   reason?: string, last_at?: Record<string, string>, id_floor?: number, reports_wait?: boolean,
  *   new?: Record<string, import("../reading/newmatches.js").ToldFeed>, counting?: boolean, urgent?: boolean,
- *   counts?: Record<string, number>, topic_feed?: string, versions?: Record<string, number>,
+ *   topic_feed?: string, versions?: Record<string, number>,
  *   matches?: (import("../topicfeeds/matchlist.js").Match & {topic_feeds: string[]})[],
  *   presence?: Record<string, string>, until: string}} Told
  */
