@@ -110,6 +110,14 @@ test("while the stream does not name all urgent matches, the server keeps those 
   assert.deepEqual(state.urgentIn("lobby"), [20, 40]);
 });
 
+test("while the server counts, a mention in a room that is not the user's clears no earlier urgent match", async () => {
+  const { state, marks, sent } = desk({ last: 5, read: 5, visitor: true });
+  state.me.format_07 = true;
+  state.mentions.set("lobby", [4]);
+  marks.saw("lobby", [4]);
+  assert.deepEqual(await sent(), { id: 4, seen: [4], visit: true, unshown_from: 1 });
+});
+
 test("a folded reply that the stream has not named stays skipped until it was in view", async () => {
   const { state, marks, count, sent, lobby } = desk({ last: 9, folds: true, folded: [[3, 3]] });
   state.me.format_07 = true;

@@ -247,8 +247,12 @@ export class Marks {
 
   /** @param {Room} room @returns the id from which the server has to keep urgent matches; Infinity: this tab can */
   #unshownFrom(room) {
-    const first = this.#firstUnshown.get(room.id) ?? Infinity;
-    return !this.state.me.format_07 || !this.state.matches.lacksUrgent ? Infinity : room.visitor ? 1 : first;
+    const { me, matches } = this.state;
+    // In the user's own rooms, the read marker waits until the stream has counted.
+    if (!me.format_07 || !(matches.lacksUrgent || (room.visitor && matches.counting))) {
+      return Infinity;
+    }
+    return room.visitor ? 1 : (this.#firstUnshown.get(room.id) ?? Infinity);
   }
 
   /**
