@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Notices } from "../client/notifications/notices.js";
+import { NewMatches } from "../client/reading/newmatches.js";
 
 /** android is a browser that grants notifications, and leaves them to a service worker. */
 function android(registration) {
@@ -114,4 +115,25 @@ test("a subscription for another key is replaced", async () => {
   assert.deepEqual([done, browser.requests[0].body], [["ended", 251, 255], subscription]);
   await browser.requests[0].answer(null, 204);
   assert.match(await turned, /closed/u);
+});
+
+test("the notification of an urgent match outlasts its edit, and goes when the new version was seen", async () => {
+  let shown = [];
+  const { notices } = android({
+    showNotification: async (title, options) => (shown = [{ title, ...options, close: () => (shown = []) }]),
+    getNotifications: async () => shown,
+  });
+  const matches = new NewMatches();
+  Object.assign(notices.chat.state, { matches, urgentIn: (id) => matches.in(id, "urgent") });
+  const countAsUrgent = async (...lobby) => {
+    matches.take({ words: { urgent: true, rooms: { lobby } } }, false, () => false);
+    notices.read();
+    await notices.done;
+    return shown.length;
+  };
+  localStorage.setItem(notices.key, "on");
+  notices.heard({ room: "lobby", message: message(1) });
+  notices.notify({ room: "lobby", messages: [1], people: [bob], reason: "word", urgent: true });
+  await countAsUrgent([1, 100, 0]);
+  assert.deepEqual([await countAsUrgent([2, 101, 1]), await countAsUrgent()], [1, 0]);
 });

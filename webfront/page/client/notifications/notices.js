@@ -198,8 +198,8 @@ export class Notices {
   }
 
   /**
-   * isOver ends the notification of an urgent message when the page no longer counts it. A thread that the user
-   * does not follow has no unread replies, so what this tab has shown of it stays.
+   * isOver ends the notification of an urgent message when the page no longer counts it. That of a reply in a thread
+   * which the user does not follow stays, because such a reply is never unread.
    * @param {Notification} notice
    */
   #isOver({ data, tag }) {
@@ -210,7 +210,7 @@ export class Notices {
       }
       return false;
     }
-    if (data.urgent && state.matches.counting) {
+    if (data.urgent && (state.matches.counting || state.matches.mayBeEdited(data.room, data.message))) {
       return false;
     }
     if (this.#counted.delete(tag)) {

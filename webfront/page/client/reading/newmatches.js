@@ -92,6 +92,12 @@ export class NewMatches {
     return [...(this.#index.get(room)?.[which] ?? [])];
   }
 
+  /** @param {string} room @param {number} message @returns whether an urgent match can be a newer version of it */
+  mayBeEdited(room, message) {
+    const isCandidate = (/** @type {NewMatch} */ m) => m.room === room && m.outOfLine && m.message > message;
+    return [...this.#feeds.values()].some((feed) => feed.urgent && feed.matches.some(isCandidate));
+  }
+
   /** rooms has the ids of the rooms with new matches. The user's list may lack some. */
   get rooms() {
     return [...this.#index.keys()];
