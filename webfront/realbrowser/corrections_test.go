@@ -186,14 +186,15 @@ func TestCorrections(t *testing.T) {
 	notice("Alice: x a tug")
 	bob.search("x a tug")
 	bob.find(`//*[@aria-label="Search results"]//span[.="x a tug"]`)
-	alice.enter(box, upKey+"boat"+enterKey)
-	notice("Alice: x a tugboat")
-	bob.find(`//*[@aria-label="Search results"]//span[.="x a tugboat"]`)
-	alice.click(article("x a tugboat"))
-	alice.click(article("x a tugboat") + `//button[@aria-label="Delete"]`)
+	alice.enter(box, upKey+" boat"+enterKey) // it still matches, so it stays urgent
+	notice("Alice: x a tug boat")
+	bob.find(`//*[@aria-label="Search results"]//span[.="x a tug boat"]`)
+	alice.click(article("x a tug boat"))
+	notice("Alice: x a tug boat")
+	alice.click(article("x a tug boat") + `//button[@aria-label="Delete"]`)
 	alice.answer("Delete")
 	notice("")
-	bob.find(`//*[@aria-label="Search results"][not(contains(., "tugboat"))]`)
+	bob.find(`//*[@aria-label="Search results"][not(contains(., "tug boat"))]`)
 	bob.click(lobby)
 
 	// An administrator replaces a message while a page has no connection.
