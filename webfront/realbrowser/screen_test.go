@@ -201,10 +201,12 @@ func (b *browser) scrollScreens(part float64) {
 		list.scrollTop += arguments[0] * list.clientHeight`, part)
 }
 
-// scrollMatches scrolls a topic feed by a part of its height.
+// scrollMatches scrolls a topic feed by a part of its height, as with a wheel. After a jump, the matches would count as
+// seen only a moment later.
 func (b *browser) scrollMatches(part float64) {
 	b.t.Helper()
 	b.run(nil, `const list = document.querySelector("[role=region][aria-label=Matches]");
+		list.dispatchEvent(new WheelEvent("wheel"));
 		list.scrollTop += arguments[0] * list.clientHeight`, part)
 }
 
