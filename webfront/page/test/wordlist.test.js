@@ -41,9 +41,20 @@ test("the entries of a list are phrases, and a search keeps its meaning", () => 
   assert.equal(listAsQuery(names), `"Deutsche Bank" OR "Johnson & Johnson" OR "Acme (UK) Ltd"`);
   assert.equal(listAsQuery("(Enel, Siemens) NOT test"), "(Enel OR Siemens) NOT test");
   assert.equal(listAsQuery("in:Credit Enel, Siemens"), "in:Credit Enel OR Siemens");
-  for (const query of ["merger Friday", "a b OR c", `"a, b" c`, "(a OR b) NOT c*", "a OR", "1,000 lots", ""]) {
+  for (const query of ["merger Friday", "a b OR c NOT d", `"a, b" c`, "(a OR b) NOT c*", "a OR", "1,000 lots", ""]) {
     assert.equal(listAsQuery(query), query);
   }
+});
+
+test("OR makes phrases in a new list, but not in an edited search", () => {
+  assert.equal(listAsQuery("Goldman Sachs OR Morgan Stanley"), `"Goldman Sachs" OR "Morgan Stanley"`);
+  assert.equal(listAsQuery("merger Friday OR takeover", true), "merger Friday OR takeover");
+});
+
+test("the quotes around a spreadsheet's cell of several lines make no phrase", () => {
+  const cells = `Acme\t"Wayne Ltd\n""Stark, Inc.""\nOscorp"\r\n"Globex"\n"Initech"\n`;
+  assert.deepEqual(parseWords(cells), ["Acme", "Wayne Ltd", "Stark, Inc.", "Oscorp", "Globex", "Initech"]);
+  assert.equal(listAsQuery(`"Wayne Ltd\nStark\nOscorp"`), `"Wayne Ltd" OR Stark OR Oscorp`);
 });
 
 test("My words are found as whole words and phrases, without case and accents", () => {

@@ -5,6 +5,10 @@ const number = /(?<![\p{L}\p{N}])\d{1,3}(?:,\d{1,3})+(?![\p{L}\p{N}])/u; // such
 const separator = /[\r\n\t,;،؛、，；]/u;
 const or = /(?<![^\s,;"”»])OR(?![^\s,;"“„«])/u;
 const token = new RegExp(`${phrase.source}|${number.source}|(${separator.source}|${or.source})|.`, "gsu");
+const quotedCell = /(?<![^\t\n])"((?:[^"\n]|"")*\n(?:[^"]|"")*)"(?![^\t\r\n])/gu;
+
+/** @param {string} text @returns it without the quotes that spreadsheets put around a cell of several lines */
+const unquoteCells = (text) => text.replace(quotedCell, (_, cell) => cell.replaceAll('""', '"'));
 
 /**
  * split returns the entries of a list. Lines, tabs, commas, semicolons and OR separate them, except within quotes.
@@ -13,7 +17,7 @@ const token = new RegExp(`${phrase.source}|${number.source}|(${separator.source}
 function split(text) {
   const entries = [""];
   let onlyOr = true;
-  for (const [part, separates] of text.matchAll(token)) {
+  for (const [part, separates] of unquoteCells(text).matchAll(token)) {
     if (separates) {
       entries.push("");
       onlyOr &&= separates === "OR";
@@ -36,12 +40,14 @@ export const formatWords = (words) =>
 const usesSyntax = (entry) => /["“„«():]|\b(?:AND|NOT)\b/u.test(entry.replace(/\([^()"]*\)/gu, ""));
 
 /**
- * listAsQuery returns the search for any entry of a list. An entry of several words is a phrase. A text that the
- * search understands already, because only OR separates its parts, stays as it is.
+ * listAsQuery returns the search for any entry of a list. An entry of several words is a phrase. A text that is no list
+ * stays as it is.
  * @param {string} text
+ * @param {boolean} [wasSearch] the text began as a search, in which OR makes no phrases
  */
-export function listAsQuery(text) {
+export function listAsQuery(text, wasSearch = false) {
   const { entries, onlyOr } = split(text.trim());
   const term = (/** @type {string} */ entry) => (entry.includes(" ") && !usesSyntax(entry) ? `"${entry}"` : entry);
-  return onlyOr ? text.trim() : entries.map(term).join(" OR ");
+  const isSearch = onlyOr && (wasSearch || entries.length < 2 || entries.some(usesSyntax));
+  return isSearch ? text.trim() : entries.map(term).join(" OR ");
 }

@@ -49,8 +49,9 @@ function queryFields(chat, query) {
   const hint = say(
     "Commas, lines or OR between words find any of them. Without these, a message must contain all words.",
   );
+  const asQuery = (/** @type {string} */ text) => listAsQuery(text, chosen.words !== "");
   const explain = (/** @type {string} */ text) =>
-    listAsQuery(text) === text.trim() ? "" : say("Finds: {0}", listAsQuery(text));
+    asQuery(text) === text.trim() ? "" : say("Finds: {0}", asQuery(text));
   const words = wordListField({ id: "topic-words", label: say("Words"), hint, text: chosen.words }, explain);
   const bar = el("div");
   const choose = (/** @type {typeof chosen.filters} */ filters) => {
@@ -60,7 +61,7 @@ function queryFields(chat, query) {
   };
   choose(chosen.filters);
   // A stored query, or that of a search, keeps its meaning.
-  const text = () => (words.isChanged() ? listAsQuery(words.box.value) : chosen.words);
+  const text = () => (words.isChanged() ? asQuery(words.box.value) : chosen.words);
   return { views: [words.view, bar], value: () => written({ ...chosen, words: text() }) };
 }
 
