@@ -12,7 +12,7 @@ type TopicFeed struct {
 	Name   string      `wire:"2"`
 	Search SavedSearch `wire:"3"`
 	Notify bool        `wire:"4"`
-	Since  Offset      `wire:"5"` // the last event when Search was saved; only later matches can be new
+	Since  Offset      `wire:"5"` // the last event when it was created; only later matches can be new
 }
 
 // SavedSearch is a search whose rooms and people stay the same when they get other names.

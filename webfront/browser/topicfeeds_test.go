@@ -90,6 +90,33 @@ func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
 	live.wantCounts(want)
 }
 
+func TestEditedTopicFeedKeepsItsNewMatches(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	alice, bob, hall := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.open(t, "Hall")[0]
+	alice.says(hall, "Hooli before there is a topic feed")
+	bob.saveTopicFeed("names", "Globex OR Initech")
+	live := bob.withTopicFeeds()
+	initech, hooli := alice.says(hall, "Initech defaults"), alice.says(hall, "Hooli buys")
+	live.wantCounts(map[string]int{"names": 1})
+	for _, edit := range []struct {
+		change body
+		want   []uint64
+	}{
+		{body{"query": "Globex OR Initech OR Hooli"}, []uint64{initech, hooli}},
+		{body{"query": "Hooli from:alice", "notify": true}, []uint64{hooli}},
+		{body{"query": "Initech in:Hall after:2001-01-01", "time_zone": "Asia/Tokyo"}, []uint64{initech}},
+	} {
+		bob.ask("PATCH", "/me/topic-feeds/names", edit.change, nil, 200)
+		live.until(fmt.Sprint("the new matches after ", edit.change), func() bool {
+			return slices.Equal(slices.Sorted(slices.Values(live.newIn("names", hall))), edit.want)
+		})
+	}
+	bob.ask("POST", "/me/topic-feeds/names/seen", body{"up_to": h.State().Offset()}, nil, 204)
+	alice.says(hall, "Globex sells")
+	bob.ask("PATCH", "/me/topic-feeds/names", body{"query": "Globex OR Initech OR Hooli"}, nil, 200)
+	h.tab(t).signIn("bob").withTopicFeeds().wantCounts(map[string]int{"names": 1})
+}
+
 func TestTopicFeedPagesForwardFromItsFirstNewMatch(t *testing.T) {
 	h, indexed := newIndexedHouse(t)
 	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]

@@ -132,12 +132,11 @@ func (d Decider) changeSearch(feed *event.TopicFeed, c *chatcmd.ChangeTopicFeed)
 	if c.SetNotify {
 		feed.Notify = c.Notify
 	}
+	if feed.Since == 0 { // an edit keeps the position, which would otherwise pass unseen matches
+		feed.Since = d.State.Offset()
+	}
 	search := &feed.Search
 	if c.SetSearch {
-		if search.Text != c.Search.Text || !slices.Equal(search.Rooms, c.Search.Rooms) ||
-			!slices.Equal(search.Authors, c.Search.Authors) {
-			feed.Since = d.State.Offset()
-		}
 		*search = c.Search
 	}
 	switch {
