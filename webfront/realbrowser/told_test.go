@@ -70,6 +70,17 @@ func TestToldAndAccount(t *testing.T) {
 	bob.inRoom("Operations", "PUT", "/read", map[string]any{"id": id})
 	bob.told()
 
+	// One notification tells of what has arrived while the page was disconnected.
+	bob.offline(true)
+	bob.find(`//*[@role="status"][contains(., "The connection is lost")]`)
+	post("Meanwhile, @bob")
+	post("Lunch is here")
+	_, id = post("Another outage")
+	bob.offline(false)
+	bob.told("Operations/New messages for you: 2")
+	bob.inRoom("Operations", "PUT", "/read", map[string]any{"id": id})
+	bob.told()
+
 	// A push names a message, and the worker reads it.
 	room, id := post("Nothing that he has asked for")
 	bob.find(`//nav//a[@aria-label="Operations"][contains(@aria-description, "1 unread")]`) // his node has it

@@ -235,6 +235,7 @@ export const words = {
   "In threads: {0}": "في السلاسل: {0}",
   "Already read": "مقروءة سابقًا",
   "Mark urgent messages as read": "تمييز الرسائل العاجلة كمقروءة",
+  "New messages for you: {0}": "رسائل جديدة لك: {0}",
   "Urgent: {0}": "عاجلة: {0}",
   "Urgent messages that you have not seen: {0}": "رسائل عاجلة لم ترها: {0}",
   "Marked as read. Urgent messages are kept.": "تم التمييز كمقروء. تبقى الرسائل العاجلة.",

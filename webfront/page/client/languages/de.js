@@ -235,6 +235,7 @@ export const words = {
   "In threads: {0}": "In Threads: {0}",
   "Already read": "Schon gelesen",
   "Mark urgent messages as read": "Dringende Nachrichten als gelesen markieren",
+  "New messages for you: {0}": "Neue Nachrichten für Sie: {0}",
   "Urgent: {0}": "Dringend: {0}",
   "Urgent messages that you have not seen: {0}": "Noch nicht gesehene dringende Nachrichten: {0}",
   "Marked as read. Urgent messages are kept.": "Als gelesen markiert. Dringende Nachrichten bleiben.",

@@ -4,8 +4,8 @@ import { ask } from "../server/api.js";
 import { say } from "../languages/words.js";
 
 /**
- * @typedef {{room: string, message: number, thread?: number, urgent?: boolean, by?: string, reminder?: number}} Place
- *   reminder is the time of a reminder that is due
+ * @typedef {{room: string, message: number, thread?: number, urgent?: boolean, by?: string, reminder?: number,
+ *   several?: boolean}} Place reminder is the time of a reminder that is due. several: more messages than this one wait
  */
 
 /** @param {Place} place A notification replaces the one with its tag. worker.js has the same rule. */

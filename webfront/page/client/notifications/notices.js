@@ -18,7 +18,7 @@ const claimLasts = 10_000; // milliseconds, within which all tabs have heard of 
  * claim reports whether this is the first of the browser's tabs and windows to deal with a message.
  * @param {"notice" | "sound"} task @param {string} room @param {number} message @returns {Promise<boolean>}
  */
-function claim(task, room, message) {
+export function claim(task, room, message) {
   return new Promise((answer) => {
     const hold = async (/** @type {Lock | null} */ lock) => {
       answer(lock !== null);
@@ -30,7 +30,7 @@ function claim(task, room, message) {
 }
 
 /** maySound is false before the first click or key, when browsers allow no sound. Another tab may have had one. */
-function maySound() {
+export function maySound() {
   const { userActivation } = /** @type {{userActivation?: {hasBeenActive: boolean}}} */ (navigator);
   return userActivation?.hasBeenActive !== false;
 }
@@ -57,9 +57,9 @@ export class Notices {
   }
 
   /** @param {import("./device.js").Place} place of a notification that was clicked */
-  #open({ room, message, thread, reminder }) {
-    if (reminder) {
-      location.hash = "/saved";
+  #open({ room, message, thread, reminder, several }) {
+    if (reminder || several) {
+      location.hash = several ? "/unread" : "/saved";
       return;
     }
     if (thread) {

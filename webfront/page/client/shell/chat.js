@@ -44,6 +44,8 @@ const restoreNoticeFor = 20_000; // milliseconds
 export class Chat {
   #importTimer = 0;
   #watchesReminders = false;
+  /** @type {import("../notifications/missed.js").MissedMessages | undefined} */
+  #missed;
   #pace = new DrawingPace(() => this.#drawNow());
   noteFirstView = () => {};
   /** @type {Promise<void>} the first messages, or a view without a room, are on the screen. Other requests wait. */
@@ -149,7 +151,11 @@ export class Chat {
     this.connection.listen({
       room: () => this.state.current ?? linkedPlace()[0],
       told: (t) => {
+        this.#missed?.told(t);
         applyEvent(this, t);
+        if (t.type === "state") {
+          this.#watchMissed();
+        }
         this.state.linked.told(t);
         this.presence.told(t);
         this.#watchReminders();
@@ -177,6 +183,14 @@ export class Chat {
       clearTimeout(this.#importTimer);
       this.listeners.abort();
     });
+  }
+
+  /** watchMissed loads its code ahead, because a server that was upgraded meanwhile no longer has it. */
+  #watchMissed() {
+    import("../notifications/missed.js").then(
+      ({ MissedMessages }) => (this.#missed ??= new MissedMessages(this)),
+      () => {}, // the side bar shows the messages anyway
+    );
   }
 
   /** watchReminders loads the code for reminders once the user has one. */
