@@ -49,14 +49,16 @@ export class Attachment {
   /** upload sends the file. If another tab does that already, this one takes over when the other one is closed. */
   async upload() {
     this.why = "";
-    const content = await this.content();
-    if (content) {
-      const send = () => this.send(content);
-      await (navigator.locks ? navigator.locks.request("parley upload " + this.key, send) : send());
-    } else {
-      this.lost = true;
-      this.why = say("This file is missing. Attach it again.");
-    }
+    const send = async () => {
+      const content = await this.content(); // under the lock, because the tab that has it may still be storing it
+      if (content) {
+        await this.send(content);
+      } else {
+        this.lost = true;
+        this.why = say("This file is missing. Attach it again.");
+      }
+    };
+    await (navigator.locks ? navigator.locks.request("parley upload " + this.key, send) : send());
     this.changed();
   }
 
