@@ -107,9 +107,11 @@ func TestEditedTopicFeedKeepsItsNewMatches(t *testing.T) {
 		{body{"query": "Initech in:Hall after:2001-01-01", "time_zone": "Asia/Tokyo"}, []uint64{initech}},
 	} {
 		bob.ask("PATCH", "/me/topic-feeds/names", edit.change, nil, 200)
-		live.until(fmt.Sprint("the new matches after ", edit.change), func() bool {
-			return slices.Equal(slices.Sorted(slices.Values(live.newIn("names", hall))), edit.want)
-		})
+		live.until("the tab hears that its matches are incomplete", func() bool { return !live.hasCounted })
+		live.until(fmt.Sprint("the count after ", edit.change), func() bool { return live.hasCounted })
+		if got := slices.Sorted(slices.Values(live.newIn("names", hall))); !slices.Equal(got, edit.want) {
+			t.Errorf("after %v, the new matches are %v, want %v", edit.change, got, edit.want)
+		}
 	}
 	bob.ask("POST", "/me/topic-feeds/names/seen", body{"up_to": h.State().Offset()}, nil, 204)
 	alice.says(hall, "Globex sells")

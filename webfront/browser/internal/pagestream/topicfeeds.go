@@ -47,7 +47,7 @@ type liveFeeds struct {
 	told        map[string]feedStamp // by Feed.ID
 	toldCounted bool
 
-	hasCounted bool // a search has found the matches from before the stream
+	hasCounted bool // a search has found the matches from before the stream, or before the last edit
 	needsCount bool
 	mayCount   bool                   // false in the first digest, while the tab may load its first messages
 	counting   chan topicfeeds.Missed // nil: no count is under way
@@ -80,7 +80,8 @@ func (p *Stream) compileFeeds(st *chat.State) (changed bool) {
 	changed = changed || len(feeds) != len(live.feeds)
 	live.feeds, live.unseen = feeds, unseen
 	if changed {
-		live.needsCount = true
+		live.needsCount, live.hasCounted = true, false
+		live.counting = nil // a count that is under way has the earlier topic feeds
 		p.listener.Subscribe(feeds)
 		p.listener.RequestDigest()
 	}

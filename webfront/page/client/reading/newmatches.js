@@ -20,7 +20,7 @@ export class NewMatches {
   #byRoom = null;
   /** @type {Map<string, number>} positions of which the server may not know yet */
   #shownUpTo = new Map();
-  counting = false; // the stream has not yet told the matches from before its beginning
+  counting = false; // the stream has not yet told the matches from before its beginning or an edit
 
   /** isComplete reports whether the tab knows all new matches. */
   get isComplete() {
