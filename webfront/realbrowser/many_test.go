@@ -41,7 +41,7 @@ func TestManyRooms(t *testing.T) {
 	})
 
 	var opened, switched []float64
-	for range 5 {
+	for range 21 {
 		alice.call("POST", "/refresh", nil, nil)
 		var ms float64
 		alice.run(&ms, untilShown+`return shown(arguments[0]).then(() => performance.now())`, newest(1))
@@ -57,10 +57,9 @@ func TestManyRooms(t *testing.T) {
 	}
 	slices.Sort(opened)
 	slices.Sort(switched)
-	var size float64
-	alice.run(&size, `return performance.getEntriesByType("resource").filter((e) => /\.(js|css)$/.test(e.name)).reduce((n, e) => n + e.encodedBodySize, 0)`)
-	t.Logf("%d rooms, %d messages: the page shows messages after %.0f ms (median of 5; worst %.0f), another room after %.0f ms (median of 20; worst %.0f); scripts and styles have %.0f kB",
-		*manyRooms, *manyMessages, opened[2], opened[4], switched[10], switched[19], size/1000)
+	t.Logf("%d rooms, %d messages: the page shows messages after %.0f ms (median of 21; worst %.0f), "+
+		"another room after %.0f ms (median of 20; worst %.0f)",
+		*manyRooms, *manyMessages, opened[10], opened[20], switched[10], switched[19])
 }
 
 // untilShown is a function of the page that waits for a message with a text.

@@ -186,8 +186,11 @@ export class Chat {
   }
 
   /** watchMissed loads its code ahead, because a server that was upgraded meanwhile no longer has it. */
-  #watchMissed() {
-    import("../notifications/missed.js").then(
+  async #watchMissed() {
+    if (!document.hidden) {
+      await this.firstView; // which a hidden tab does not have
+    }
+    await import("../notifications/missed.js").then(
       ({ MissedMessages }) => (this.#missed ??= new MissedMessages(this)),
       () => {}, // the side bar shows the messages anyway
     );
