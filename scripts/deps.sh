@@ -3,11 +3,11 @@
 source "$(dirname "$0")/steps.sh"
 
 packages=${APT:-pidgin-sipe libpurple0 libpurple-dev libglib2.0-dev libxml2-dev libxml2-utils gcc make pkg-config \
-samba-ad-dc samba winbind krb5-user iproute2 systemd rpm sqlite3 chromium chromium-driver node-typescript jq openssl}
+samba-ad-dc samba winbind krb5-user iproute2 systemd rpm sqlite3 chromium chromium-driver jq openssl}
 
 is_complete() {
   pkg-config --exists purple glib-2.0 libxml-2.0 2>/dev/null &&
-    have gcc xmllint samba-tool kinit ip systemd-analyze rpm sqlite3 chromedriver tsc jq openssl &&
+    have gcc xmllint samba-tool kinit ip systemd-analyze rpm sqlite3 chromedriver jq openssl &&
     [ -e /usr/lib/purple-2/libsipe.so ]
 }
 
@@ -26,10 +26,8 @@ else
 fi
 
 missing=
-have node || missing+=" nodejs"
 have python3 || missing+=" python3"
 have curl || missing+=" curl"
-have npm || missing+=" npm"
 have nft || missing+=" nftables"
 have bindfs || missing+=" bindfs"
 have promtool || missing+=" prometheus"

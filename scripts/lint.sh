@@ -32,22 +32,23 @@ step_new() {
   GO=$GO scripts/lint-new.sh
 }
 
-step_tsc() {
-  if have tsc; then
-    tsc -p webfront/page/jsconfig.json
+# page_tool SCRIPT runs a script of webfront/page/package.json.
+page_tool() {
+  if have_node; then
+    make -s webfront/page/node_modules/.package-lock.json
+    npm run --prefix webfront/page "$1"
   else
-    not_checked "the types of the web client's scripts are not checked without tsc (Debian: node-typescript)"
+    not_checked "the web client's scripts are not checked without Node.js 26 and npm"
   fi
+}
+
+step_tsc() {
+  page_tool types
 }
 
 # ESLint and Prettier.
 step_eslint() {
-  if have node npm; then
-    make -s webfront/page/node_modules/.package-lock.json
-    npm run --prefix webfront/page lint
-  else
-    not_checked "ESLint and Prettier do not check the web client's scripts without node and npm (Debian: nodejs npm)"
-  fi
+  page_tool lint
 }
 
 # A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then

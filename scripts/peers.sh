@@ -92,7 +92,7 @@ step_lemonldap() {
 
 # The same with npm's oidc-provider, which has back-channel logout and rotating refresh tokens.
 step_oidc() {
-  have node npm || apt_install nodejs npm
+  have_node || not_tried "it needs Node.js 26 and npm"
   npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/oidc-provider" oidc-provider@9.16.1
   run_tests ./webfront/realbrowser 'TestProviderFromNPM$' -oidc-provider "$bin/oidc-provider" -v
 }
@@ -163,7 +163,7 @@ step_acme() {
 
 # Two validators check the OpenAPI document, and a client that is generated from it makes a room and posts as a bot.
 step_openapi() {
-  have node npm || apt_install nodejs npm
+  have_node || not_tried "it needs Node.js 26 and npm"
   npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/openapi" \
     @readme/openapi-parser@5.2.0 @seriousme/openapi-schema-validator@2.7.0 \
     @hey-api/openapi-ts@0.85.2 typescript@5.9.3 tsx@4.20.6

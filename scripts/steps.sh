@@ -59,6 +59,11 @@ have() {
   done
 }
 
+# have_node succeeds if npm is installed, with the Node.js that webfront/page/package.json asks for.
+have_node() {
+  have node npm && [ "$(node -p 'parseInt(process.versions.node)')" -ge 26 ]
+}
+
 # apt_install [OPTION...] PACKAGE... installs Debian packages. It needs root.
 apt_install() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >/dev/null

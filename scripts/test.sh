@@ -27,10 +27,10 @@ step_adapters() {
 }
 
 step_page() {
-  if have node; then
+  if have_node; then
     printf '%s\n' webfront/page/test/*.test.js | xargs -n 4 -P "$processors" node --test
   else
-    not_checked "the logic of the web client is not tested without node (Debian: nodejs)"
+    not_checked "the logic of the web client is not tested without Node.js 26"
   fi
 }
 

@@ -15,7 +15,7 @@ const obstacles = {
 async function compileProgram() {
   const text = atob(byId("program").textContent ?? "");
   const packed = new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
-  const unpacker = new (Reflect.get(window, "DecompressionStream"))("gzip"); // Debian's tsc does not know the name
+  const unpacker = new DecompressionStream("gzip");
   return WebAssembly.compile(await new Response(new Response(packed).body?.pipeThrough(unpacker)).arrayBuffer());
 }
 

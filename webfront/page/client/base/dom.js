@@ -23,7 +23,7 @@ export function el(tag, attributes = {}, ...children) {
   return e;
 }
 
-/** @param {Child} label @param {() => unknown} onclick @param {Record<string, any>} [attributes] */
+/** @param {Child} label @param {(e: MouseEvent) => unknown} onclick @param {Record<string, any>} [attributes] */
 export const button = (label, onclick, attributes) => el("button", { type: "button", ...attributes, onclick }, label);
 
 /** texts.shown makes the text of a node. The console has its own. */
