@@ -12,7 +12,7 @@ VERSION  ?= $(shell cmd/packaging/version.sh)
 export GO RACE BIN FUZZTIME
 unexport STEP
 
-NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
+NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 STATIC     := $(BIN)/static
 PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
@@ -112,4 +112,4 @@ bench: build ## short benchmarks of the components, each beside its baseline; wr
 	"$(BIN)/parley-bench" commit fanout signing rejoin memory stall compliance backup newnode \
 		--short --write docs/develop/benchmarks.md
 vuln: ## known vulnerabilities in what we use (asks a database on the network)
-	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.1.4 ./...
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...

@@ -6,7 +6,7 @@
 source "$(dirname "$0")/steps.sh"
 
 base=f4cee6fd
-version=v2.15.0
+version=v2.16.0
 linter=${GOLANGCI_LINT:-$PWD/bin/golangci-lint-$version/golangci-lint}
 
 if ! git cat-file -e "$base^{commit}" 2>/dev/null; then

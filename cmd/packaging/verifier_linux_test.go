@@ -25,7 +25,7 @@ func TestVerifierForRecipients(t *testing.T) {
 			t.Errorf("no checksum of parley-verify%s in\n%s", ending, checked)
 		}
 	}
-	must(t, dist, "grep", "==== filippo.io/mldsa", "parley-verify.LICENSES")
+	must(t, dist, "grep", "==== golang.org/x/mod", "parley-verify.LICENSES")
 	checkWindowsProgram(t, dist+"/parley-verify-windows-amd64.exe", pe.IMAGE_FILE_MACHINE_AMD64)
 	checkWindowsProgram(t, dist+"/parley-verify-windows-arm64.exe", pe.IMAGE_FILE_MACHINE_ARM64)
 	checkMacProgram(t, dist+"/parley-verify-macos-amd64", macho.CpuAmd64)

@@ -12,8 +12,6 @@ import (
 var libraries = map[string]string{
 	"golang.org/x/mod/sumdb/note":                   "signatures",
 	"golang.org/x/mod/sumdb/tlog":                   "the Merkle tree",
-	"filippo.io/mldsa":                              "signatures of witnesses",
-	"filippo.io/mldsa/mldsacrypto":                  "a part of mldsa",
 	"google.golang.org/protobuf/encoding/protowire": "the encoding of events",
 	"github.com/klauspost/compress/s2":              "log/event imports it; the linker keeps only its init",
 	"golang.org/x/mod/semver":                       "log/event compares the versions of formats",

@@ -2,6 +2,7 @@ package witness
 
 import (
 	"crypto/ed25519"
+	"crypto/mldsa"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
@@ -13,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"filippo.io/mldsa"
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
