@@ -253,10 +253,11 @@ func readMail(t *testing.T, data string) journaled {
 			return out
 		}
 		must(err)
-		if part.FileName() == "" {
+		// Part.FileName does not join a name that is continued over several lines.
+		if _, file, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition")); file["filename"] == "" {
 			out.text = decode(part)
 		} else {
-			out.files[part.FileName()] = decode(part)
+			out.files[file["filename"]] = decode(part)
 		}
 	}
 }

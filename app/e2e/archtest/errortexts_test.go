@@ -31,6 +31,7 @@ var readsErrorText = map[string]string{
 	"apiclient.isOtherProtocol": ofLibrary,
 	"datadir.storeFileIn":       ofLibrary,
 	"disk.Full":                 ofLibrary,
+	"jsonerror.EndsEarly":       ofLibrary,
 	"ldapconn.reasonOf":         ofLibrary,
 	"log.isLockedByThisProcess": ofLibrary,
 	"provider.CheckLogout":      ofLibrary,

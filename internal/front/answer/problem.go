@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"mime"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -188,7 +187,7 @@ func Read(r *http.Request, v any) error {
 			return refusal.Because(chat.CauseUnknownField, name)
 		}
 		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-			return refusal.InField(jsonPath(wrong.Field))
+			return refusal.InField(jsonerror.Field(wrong))
 		}
 		return refusal
 	}
@@ -203,10 +202,4 @@ func unknownField(err error) (name string, ok bool) {
 	quoted, ok := strings.CutPrefix(err.Error(), "json: unknown field ")
 	name, unquoteErr := strconv.Unquote(quoted)
 	return name, ok && unquoteErr == nil
-}
-
-// jsonPath takes the names of embedded structs out of the path of a field, as package json reports it.
-func jsonPath(path string) string {
-	isGoName := func(name string) bool { return name != strings.ToLower(name) }
-	return strings.Join(slices.DeleteFunc(strings.Split(path, "."), isGoName), ".")
 }

@@ -6,9 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"reflect"
 	"slices"
 	"strings"
+
+	"parley/internal/text/plain"
 )
 
 // Reword returns an error about a value of the wrong type in the terms of JSON, and any other error as it is.
@@ -17,12 +20,24 @@ func Reword(err error) error {
 	if !ok {
 		return err
 	}
-	isEmbeddedStruct := func(name string) bool { return name != strings.ToLower(name) }
 	place := "the value"
-	if path := strings.Join(slices.DeleteFunc(strings.Split(wrong.Field, "."), isEmbeddedStruct), "."); path != "" {
-		place = "the field " + path
+	if path := Field(wrong); path != "" {
+		place = fmt.Sprintf("the field %.200s", plain.Line(path)) // the key of a map is the writer's text
 	}
 	return fmt.Errorf("%s: expected %s, found %.40s", place, expected(wrong.Type), wrong.Value)
+}
+
+// Field returns the path of the wrong field, such as members.add: in lower case, and without positions in lists.
+func Field(wrong *json.UnmarshalTypeError) string {
+	isPosition := func(name string) bool { return strings.Trim(name, "0123456789") == "" }
+	return strings.Join(slices.DeleteFunc(strings.Split(strings.ToLower(wrong.Field), "."), isPosition), ".")
+}
+
+// EndsEarly reports whether a decoder has met the end of its input within a value. After Decoder.More, package json has
+// no type for this error.
+func EndsEarly(err error) bool {
+	syntax, ok := errors.AsType[*json.SyntaxError](err)
+	return errors.Is(err, io.ErrUnexpectedEOF) || ok && syntax.Error() == "unexpected end of JSON input"
 }
 
 func expected(t reflect.Type) string {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/text/jsonerror"
 	"parley/internal/text/userinput"
 )
 
@@ -28,12 +29,13 @@ func each[T any](ctx context.Context, f *entry, take func(*T) error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+	case errors.Is(err, io.EOF), jsonerror.EndsEarly(err):
 		err = errors.New("the file ends too early; download or unpack the export again")
 	case errors.As(err, new(*json.SyntaxError)):
 		err = fmt.Errorf("this is not valid JSON: %w", err)
 	case errors.As(err, &wrong):
-		err = fmt.Errorf("an export of Slack has no %s in the place of %s", wrong.Value, cmp.Or(strings.ToLower(wrong.Field), "an entry"))
+		place := cmp.Or(jsonerror.Field(wrong), "an entry")
+		err = fmt.Errorf("an export of Slack has no %s in the place of %s", wrong.Value, place)
 	}
 	if n == 0 {
 		return fmt.Errorf("%s: %w", f.name, err)
