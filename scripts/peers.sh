@@ -140,7 +140,8 @@ step_notmuch() {
   run_tests ./compliance 'TestNotmuch$' -notmuch -v
 }
 
-# PowerShell runs the script that dumps the database of a Persistent Chat Server. Debian has no package of it.
+# PowerShell runs the module, and the script that dumps the database of a Persistent Chat Server. Debian has no package
+# of it. Mono stands in for the .NET Framework of Windows PowerShell.
 step_powershell() {
   PATH=$PATH:$bin/powershell/bin
   if ! have pwsh; then
@@ -148,6 +149,8 @@ step_powershell() {
     micromamba create -q -y -p "$bin/powershell" -c conda-forge powershell
   fi
   run_tests ./app/internal/importer/mgc TestScriptLosesNothing -v
+  need mono-devel
+  run_tests ./app/internal/cli TestPowerShell -v
 }
 
 step_proxies() {

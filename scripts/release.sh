@@ -15,7 +15,7 @@ refuse() {
   exit 1
 }
 
-have umoci skopeo || refuse "umoci and skopeo are needed (Debian: apt-get install umoci skopeo)"
+have umoci skopeo zip || refuse "umoci, skopeo and zip are needed (Debian: apt-get install umoci skopeo zip)"
 [ ! -e "$directory" ] || refuse "$directory exists; remove it, or choose another DIST"
 if [ -n "${SIGNING_KEY:-}" ] && ! gpg --list-secret-keys "$SIGNING_KEY" >/dev/null; then
   refuse "gpg has no secret key $SIGNING_KEY"
@@ -71,6 +71,17 @@ release_macos() {
   list_components "$work/$name/parley" "$name"
 }
 
+# Windows opens a zip file without another program.
+release_powershell() (
+  "$HOST_PROGRAM" --quiet powershell "$work/powershell"
+  cp LICENSE "$work/powershell/Parley/"
+  cd "$work/powershell"
+  export TZ=UTC LC_ALL=C
+  chmod 644 Parley/*
+  touch -d "@$SOURCE_DATE_EPOCH" Parley/*
+  zip -qX "$out/parley-$VERSION-powershell.zip" Parley/*
+)
+
 {
   web_component highlight.js BSD-3-Clause markup/hljs-common.min.js "Highlight.js v"
   web_component gemoji MIT writing/emoji.txt "npm package gemoji "
@@ -91,6 +102,8 @@ for architecture in amd64 arm64; do
   release_linux $architecture
   release_macos $architecture
 done
+
+release_powershell
 
 (cd "$out" && LC_ALL=C && sha256sum -- *) >"$work/SHA256SUMS"
 mv "$work/SHA256SUMS" "$out/"

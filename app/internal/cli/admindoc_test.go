@@ -2,9 +2,7 @@ package cli
 
 import (
 	"bytes"
-	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/app/internal/cli/manpage"
+	"parley/app/internal/cli/powershell"
 )
 
 func testApp() *app {
@@ -30,95 +29,30 @@ func find(root *cobra.Command, words string) *cobra.Command {
 	return c
 }
 
-// optionOf returns the replacement for a parameter of a cmdlet, or "".
-func optionOf(c *cobra.Command, x *cmdlet, param string) string {
-	if note := x.Notes[param]; note != "" {
-		return note
-	}
-	name := kebab(param)
-	switch {
-	case name == "identity" && strings.Contains(c.Use, " "):
-		return commonParams[param] + ", or --identity"
-	case c.Flags().Lookup(name) != nil || c.InheritedFlags().Lookup(name) != nil:
-		return "--" + name
-	case c.Flags().Lookup(name+"-add") != nil:
-		return fmt.Sprintf("--%[1]s-add, --%[1]s-remove, --%[1]s-set", name)
-	}
-	return commonParams[param]
-}
-
-// Every cmdlet of Microsoft's server has a verb, and every parameter has an option or a note that explains why there is none.
-func TestCmdlets(t *testing.T) {
-	root := testApp().root()
-	for i := range cmdlets {
-		x := &cmdlets[i]
-		c := find(root, x.Verb)
-		if c == nil {
-			t.Errorf("%s: no verb %q", x.Name, x.Verb)
-			continue
-		}
-		params := strings.Fields(x.Params)
-		for _, p := range params {
-			option := optionOf(c, x, p)
-			if option == "" {
-				t.Errorf("%s -%s: parley %s has no replacement for it", x.Name, p, x.Verb)
-			}
-			for _, word := range strings.FieldsFunc(option, func(r rune) bool { return strings.ContainsRune(" ,;:", r) }) {
-				if name, ok := strings.CutPrefix(word, "--"); ok && c.Flags().Lookup(name) == nil && c.InheritedFlags().Lookup(name) == nil {
-					t.Errorf("%s -%s: parley %s has no --%s", x.Name, p, x.Verb, name)
-				}
-			}
-		}
-		for p := range x.Notes {
-			if !slices.Contains(params, p) {
-				t.Errorf("%s: a note about -%s, which it does not have", x.Name, p)
-			}
-		}
-	}
-	if got := kebab("ChatContentExceedsMB") + kebab("UserUri") + kebab("Name"); got != "chat-content-exceeds-mbuser-uriname" {
-		t.Error(got)
-	}
-}
-
-// shareRow reports whether two cmdlets differ only in what they do to an object.
-func shareRow(a, b cmdlet) bool {
-	_, objectOfA, _ := strings.Cut(a.Name, "-")
-	_, objectOfB, _ := strings.Cut(b.Name, "-")
-	return objectOfA == objectOfB && a.Note == b.Note && strings.Fields(a.Verb)[0] == strings.Fields(b.Verb)[0]
-}
-
+// The manual names the command for each cmdlet. Cmdlets for one type of object share a row.
 func TestCmdletsPage(t *testing.T) {
 	root := testApp().root()
-	var b strings.Builder
-	fmt.Fprint(&b, "## From cmdlet to command\n\n| Cmdlet | Command |\n|---|---|\n")
-	for rest := cmdlets; len(rest) > 0; {
-		first := rest[0]
-		names, commands := literal(first.Name), literal("parley "+first.Verb)
-		for rest = rest[1:]; len(rest) > 0 && shareRow(first, rest[0]); rest = rest[1:] {
-			names += ", " + literal(rest[0].Name)
-			commands += ", " + literal(strings.Fields(rest[0].Verb)[1])
+	var nouns []string
+	actions, commands := map[string][]string{}, map[string][]string{}
+	for _, c := range powershell.Cmdlets {
+		if find(root, c.Command) == nil {
+			t.Errorf("%s: there is no command %q", c.Name, c.Command)
 		}
-		if first.Note != "" {
-			commands += ": " + first.Note
+		action, noun, _ := strings.Cut(c.Name, "-")
+		command := c.Command[strings.LastIndex(c.Command, " ")+1:]
+		if actions[noun] == nil || noun == "CsPersistentChatMessage" {
+			command = "parley " + c.Command
 		}
-		fmt.Fprint(&b, tableRow(names, commands))
-	}
-	fmt.Fprint(&b, "\n## From parameter to option\n\nParameters that are options of the same name in kebab case (`-ChatContentExceedsMB` is `--chat-content-exceeds-mb`) are not listed.\nA list `-X` is `--x-add`, `--x-remove` and `--x-set`.\n\n| Parameter of many cmdlets | Here |\n|---|---|\n")
-	for _, p := range slices.Sorted(maps.Keys(commonParams)) {
-		fmt.Fprintf(&b, "| `-%s` | %s |\n", p, commonParams[p])
-	}
-	var rows mergedRows
-	for i := range cmdlets {
-		x := &cmdlets[i]
-		c := find(root, x.Verb)
-		for _, p := range strings.Fields(x.Params) {
-			option := optionOf(c, x, p)
-			if option != "--"+kebab(p) && !strings.HasPrefix(option, "--"+kebab(p)+"-add") && (x.Notes[p] != "" || commonParams[p] == "") {
-				rows.add(literal("-"+p), literal(x.Name), option)
-			}
+		if actions[noun] == nil {
+			nouns = append(nouns, noun)
 		}
+		actions[noun], commands[noun] = append(actions[noun], action), append(commands[noun], literal(command))
 	}
-	generated(t, "commands.md", "cmdlets", b.String()+"\n"+tableHead("Parameter", "Cmdlets", "Here")+rows.String())
+	table := tableHead("Noun", "Cmdlets", "Commands")
+	for _, noun := range nouns {
+		table += tableRow(literal(noun), strings.Join(actions[noun], ", "), strings.Join(commands[noun], ", "))
+	}
+	generated(t, "commands.md", "cmdlets", table)
 }
 
 // Every verb and every option has a help text.

@@ -42,7 +42,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(server.Commands(&a.Shell, a.adapters)...)
 	root.AddCommand(a.objectCmds()...)
 	root.AddCommand(a.dataCmd(), a.backupCmd(), a.logCmd(), a.feedCmd(), a.caseCmd(), a.projectionCmd(), a.drillCmd(), a.doctorCmd(), a.testCmd(), a.manCmd(), a.versionCmd())
-	root.AddCommand(a.destinationCmd(), a.manualCmd(), sipTraceCommand(&a.Shell))
+	root.AddCommand(a.destinationCmd(), a.manualCmd(), sipTraceCommand(&a.Shell), powerShellCommand(&a.Shell))
 	root.SetIn(a.Stdin)
 	root.SetOut(a.Stdout) // must be set before the completion command is created, which keeps it
 	root.SetErr(a.Stderr)

@@ -28,7 +28,7 @@ const noRole = "none: it is local"
 
 // withoutAPI are the verbs that do not use the admin API.
 var withoutAPI = map[string]string{"sandbox": noRole, "serve": noRole, "man": noRole, "version": noRole, "config check": noRole, "config reference": noRole,
-	"destination mark": noRole, "manual": noRole, "init": noRole, "pool rejoin": noRole,
+	"destination mark": noRole, "manual": noRole, "init": noRole, "pool rejoin": noRole, "powershell": noRole,
 
 	"pool init": noRole, "pool recover": noRole, "pool renew": noRole, "pool dns": noRole, "pool key new": noRole, "backup verify": noRole,
 	"backup restore": noRole, "data convert": noRole, "drill list": noRole, "drill verify": noRole, "test message": "none: it signs in as two users"}

@@ -130,12 +130,6 @@ func apiCmd(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: api [-empty] DIR")
 	}
 	t := scriptT{ts: ts}
-	dir, err := pooldir.Open(ts.MkAbs(args[0]))
-	ts.Check(err)
-	c, err := dir.Nodes[0].Load(nil)
-	ts.Check(err)
-	id, err := pki.LoadIdentity(c.TLS.CA, c.TLS.Cert, c.TLS.Key)
-	ts.Check(err)
 	pool := admintest.New(t, "")
 	if empty {
 		pool.Advance(24 * time.Hour) // imported messages are older
@@ -144,16 +138,33 @@ func apiCmd(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	pool.FeedList = []adminapi.FeedStatus{{Feed: "lyncxml", Adapter: "lyncxml", State: "running", Owner: "n1", Epoch: 1, Offset: 9}}
 	pool.ProjectionList = []adminapi.ProjectionStatus{{Projection: "rooms", Node: "n1", Version: 1, State: "running", Offset: 9}}
+	ts.Setenv("SERVER", serveAPI(t, ts.MkAbs(args[0]), pool))
+}
+
+// serveAPI serves the admin API of a pool in memory, with the certificates and the token of a directory of pool init.
+// It returns the URL.
+func serveAPI(t testing.TB, poolDir string, pool *admintest.Pool) string {
+	check := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir, err := pooldir.Open(poolDir)
+	check(err)
+	c, err := dir.Nodes[0].Load(nil)
+	check(err)
+	id, err := pki.LoadIdentity(c.TLS.CA, c.TLS.Cert, c.TLS.Key)
+	check(err)
 	api, err := admin.New(admin.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
 		PageURL:     func() string { return "https://chat.test" },
 		Credentials: []admin.Credential{{Name: c.Admin.Credentials[0].Name, SHA256: c.Admin.Credentials[0].SHA256}}})
-	ts.Check(err)
+	check(err)
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	ts.Check(err)
+	check(err)
 	srv := &http.Server{Handler: api, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)}
 	go srv.Serve(tls.NewListener(ln, id.Server())) //nolint:errcheck // closed below
-	ts.Defer(func() { srv.Close() })               //nolint:errcheck // the script has ended
-	ts.Setenv("SERVER", "https://"+ln.Addr().String())
+	t.Cleanup(func() { srv.Close() })              //nolint:errcheck // the test has ended
+	return "https://" + ln.Addr().String()
 }
 
 // datadirCmd creates the data directory of a stopped node, with the events of fill:

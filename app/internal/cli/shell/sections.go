@@ -14,7 +14,7 @@ var sections = []struct{ title, first, others string }{
 	{"Users and access", "user group directory admin bot", "ou policy token second-factor device-password"},
 	{"Compliance", "retention hold case feed log", "wall content-policy supervision review approval notice compliance"},
 	{"Running servers", "doctor backup data pool", "serve config destination endpoint sip projection drill test"},
-	{"About the program", "", "version help man completion"},
+	{"About the program", "", "version help man completion powershell"},
 }
 
 // allTopic is the argument of `parley help` that lists all commands.

@@ -1,0 +1,170 @@
+# What the cmdlets do. Each of these functions gets the cmdlet, its row of the table, and its parameters.
+
+$Preferences = @{
+    WhatIf = 'WhatIfPreference'; Confirm = 'ConfirmPreference'; Verbose = 'VerbosePreference'
+    ErrorAction = 'ErrorActionPreference'; WarningAction = 'WarningPreference'
+}
+
+# Runs a cmdlet for one object of the pipeline. After an error, the pipeline goes on with the next object.
+function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $PipedBytes) {
+    # A module does not see the variables of its caller. Without this, `script.ps1 -WhatIf` would make its changes.
+    foreach ($name in $Preferences.Keys) {
+        if (-not $Bound.ContainsKey($name)) {
+            $preference = $Cmdlet.GetVariableValue($Preferences[$name])
+            $ExecutionContext.SessionState.PSVariable.Set($Preferences[$name], $preference)
+        }
+    }
+    if ($Bound['Force'] -and -not $Bound['Confirm']) { $ConfirmPreference = 'None' }
+
+    $request = $Tables.Requests.($Cmdlet.MyInvocation.MyCommand.Name)
+    $values = @{}
+    foreach ($name in $Bound.Keys) {
+        if ($request.Parameters.$name) { $values[$name] = $Bound[$name] }
+    }
+    if ($PipedBytes.Count -gt 1) { $values['ByteInput'] = [byte[]] @($PipedBytes | ForEach-Object { $_ }) }
+    try {
+        if ($request.Lacks) { throw (New-Failure NotSupported $request.Lacks) }
+        if (-not $Connection) { throw (New-Failure NotConnected 'Run Connect-Parley first.') }
+        Assert-Parameters $request $values
+        $results = @(& $request.Run $Cmdlet $request $values)
+    } catch {
+        $Cmdlet.WriteError((ConvertTo-CmdletError $_ (Get-Target $request $values)))
+        return
+    }
+    $results # outside of try, which would catch the errors of later commands in the pipeline
+}
+
+# Returns how the user has named the object.
+function Get-Target($Request, [hashtable] $Values) {
+    $names = @($Values['Instance'].Identity, $Values['Identity'], $Values['Name'], $Values['SipAddress'],
+        $Values['FileName'], $Request.DefaultScope, 'the pool')
+    [string] ($names | Where-Object { $_ } | Select-Object -First 1)
+}
+
+# Returns whether to make a change. For -WhatIf it asks the pool, so that a refusal shows too.
+function Confirm-Change($Cmdlet, [string] $Target, [scriptblock] $Preview) {
+    $action = $Cmdlet.MyInvocation.MyCommand.Name
+    $why = [Management.Automation.ShouldProcessReason]::None
+    if ($Cmdlet.ShouldProcess("$action on '$Target'", "Run $action on '$Target'?", 'Confirm', [ref] $why)) {
+        return $true
+    }
+    if ($why -eq 'WhatIf' -and $Preview) {
+        $effect = & $Preview
+        if ($null -ne $effect.messages) { Write-Host "What if: this affects $($effect.messages) messages." }
+        foreach ($what in $effect.needs_approval) { Write-Warning "It needs a second administrator to $what." }
+    }
+    $false
+}
+
+# Makes a change if it is confirmed, and returns the answer.
+function Send-Change($Cmdlet, [string] $Target, [string] $Method, [string] $Path, $Message) {
+    $preview = { Invoke-Api $Method $Path ($Message.Query + @{ what_if = $true }) $Message.Body }
+    if (Confirm-Change $Cmdlet $Target $preview) { Invoke-Api $Method $Path $Message.Query $Message.Body }
+}
+
+function Get-Objects($Cmdlet, $Request, [hashtable] $Values) {
+    $query = (ConvertTo-Message $Request $Values).Query
+    $path = $Request.Path
+    if ($Request.Parameters.AsObject) { $query.as_object = $true }
+    if ($Values['Identity'] -and $Request.Parameters.Identity.Role -eq 'argument') {
+        $path += '/{}'
+        $query = @{ in_path = Resolve-Identity $Request.Type $Values['Identity']; as_object = $query.as_object }
+    } elseif ($Request.Type -eq 'room') {
+        $query.direct = $false # an old pipeline must not reach direct conversations and notes
+    }
+
+    $test = ConvertTo-Test $Request.Type $query.filter
+    if ($Values['Filter'] -and $Request.Parameters.Filter.Role -eq 'handled') {
+        $test = @{ Property = 'Identity'; Operator = 'like'; Text = $Values['Filter'] }
+    }
+    $remaining = $query.result_size
+    if ($test) { 'filter', 'search_description', 'result_size' | ForEach-Object { $query.Remove($_) } }
+    foreach ($answer in Invoke-Api GET $path $query) {
+        $object = ConvertTo-StoredObject $Request.Type $answer ([bool] $Values['AsObject'])
+        if ($test -and -not (Test-Object $object $test)) { continue }
+        if ($null -ne $remaining -and $remaining-- -le 0) { break }
+        $object
+    }
+}
+
+function Add-Object($Cmdlet, $Request, [hashtable] $Values) {
+    $target = Get-Target $Request $Values
+    $name = if ($Values['Identity']) { Resolve-Scope $target } else { $target }
+    $message = ConvertTo-Message $Request $Values
+    $message.Body[$Request.ArgKey] = [string] $name
+    if ($Values['InMemory']) { return New-UnstoredObject $Request $message.Body }
+    $answer = Send-Change $Cmdlet $target POST $Request.Path $message
+    if ($answer -and ($Request.Returns -or $Values['PassThru'])) { ConvertTo-StoredObject $Request.Type $answer $false }
+}
+
+function New-UnstoredObject($Request, [hashtable] $Fields) {
+    $defaults = @{ $Request.ArgKey = $Fields[$Request.ArgKey] }
+    foreach ($parameter in $Request.Parameters.PSObject.Properties.Value | Where-Object { $_.Default }) {
+        $defaults[$parameter.Key] = ConvertTo-Field $parameter $parameter.Default $false
+        if (-not $Fields.ContainsKey($parameter.Key)) { $Fields[$parameter.Key] = $defaults[$parameter.Key] }
+    }
+    $object = ConvertTo-Object $Request.Type $Fields $false ''
+    $object.Parley.Origin.Saved = Copy-Properties (ConvertTo-Object $Request.Type $defaults $false '')
+    $object
+}
+
+# Changes or removes an object.
+function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
+    if ($Values['Instance'] -and $Request.Method -eq 'PATCH') { return Save-Instance $Cmdlet $Request $Values }
+    $target = Get-Target $Request $Values
+    $message = ConvertTo-Message $Request $Values
+    if ($Values['Instance']) {
+        $message.Query.in_path = (Get-Origin $Values['Instance']).Key
+    } elseif ($Request.Path.Contains('{}')) {
+        $message.Query.in_path = Resolve-Identity $Request.Type $target
+    }
+    if ($Request.Method -eq 'PATCH' -and -not $message.Body.Count) {
+        Write-Warning "No parameter changes '$target'."
+        return
+    }
+    $null = Send-Change $Cmdlet $target $Request.Method $Request.Path $message
+}
+
+# Stores the changed properties of an object, and the parameters, which come first.
+function Save-Instance($Cmdlet, $Request, [hashtable] $Values) {
+    $instance = $Values['Instance']
+    $origin = Get-Origin $instance
+    $changes = Get-ChangedProperties $Request.Type $instance
+    Assert-Parameters $Request $changes
+    $body = (ConvertTo-Message $Request ($changes + @{ AsObject = $origin.AsObject })).Body
+    $message = ConvertTo-Message $Request $Values
+    foreach ($key in $body.Keys) {
+        if (-not $message.Body.ContainsKey($key)) { $message.Body[$key] = $body[$key] }
+    }
+    if ($origin.Key) {
+        if (-not $message.Body.Count) { return }
+        $message.Query.in_path = $origin.Key
+        $answer = Send-Change $Cmdlet $instance.Identity PATCH $Request.Path $message
+    } else {
+        $message.Body.identity = [string] (Resolve-Scope $instance.Identity)
+        $answer = Send-Change $Cmdlet $instance.Identity POST $Tables.Types.($Request.Type).Path $message
+        if ($answer) { $origin.Key = $answer.identity }
+    }
+    if ($answer) { $origin.Saved = Copy-Properties $instance }
+}
+
+function Grant-Policy($Cmdlet, $Request, [hashtable] $Values) {
+    $message = ConvertTo-Message $Request $Values
+    $users = [string[]] @($Values['Identity'] | ForEach-Object { Resolve-User $_ })
+    $message.Body[$Request.ArgKey] = $users
+    $answer = Send-Change $Cmdlet ($users -join ', ') POST $Request.Path $message
+    if (-not $Values['PassThru']) { return }
+    foreach ($user in $answer.users) {
+        ConvertTo-StoredObject 'user' (Invoke-Api GET '/users/{}' @{ in_path = $user }) $false
+    }
+}
+
+function Set-State($Cmdlet, $Request, [hashtable] $Values) {
+    if ($Values['Instance']) { $null = Get-Origin $Values['Instance'] }
+    $state = if ($Values['PoolState']) { $Values['PoolState'] } else { $Values['Instance'].PoolState }
+    if ($state -and $state -ne 'Normal') {
+        throw (New-Failure NotSupported ("The state $state is not supported: a pool fails over by itself. " +
+                '`parley pool transfer` chooses another leader.'))
+    }
+    Write-Warning 'This has no effect: the state of a pool is always Normal.'
+}

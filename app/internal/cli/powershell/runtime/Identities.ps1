@@ -1,0 +1,75 @@
+# Microsoft's identities, and what the admin API takes in their place.
+
+# Returns the text by which the admin API finds an object.
+function Resolve-Identity([string] $TypeName, [string] $Identity) {
+    $type = $Tables.Types.$TypeName
+    switch ($type.Naming) {
+        name { Resolve-Name $type $Identity }
+        scope { Resolve-Scope $Identity }
+        address { Resolve-Endpoint $Identity }
+    }
+}
+
+# Returns the GUID for NAME or POOL\NAME. The name itself may contain backslashes.
+function Resolve-Name($Type, [string] $Identity) {
+    $pool, $name = $Identity -split '\\', 2
+    $isQualified = $name -and (Test-PoolName $pool)
+    $asked = if ($isQualified -and -not $name.Contains('\')) { $name } else { $Identity }
+    if ($name -and -not $isQualified) { # the server would drop any pool name
+        $found = Invoke-Api GET $Type.Path | Where-Object { $_.($Type.NameField) -eq $Identity }
+        if (-not $found) { Assert-PoolName $pool }
+    }
+    $found = Invoke-Api GET "$($Type.Path)/{}" @{ in_path = $asked }
+    if ($found.direct) {
+        throw (New-Failure not_found "'$Identity' is a direct conversation or a person's notes, not a chat room.")
+    }
+    $found.id
+}
+
+function Resolve-Scope([string] $Identity) {
+    $kind, $name = $Identity.Trim() -split ':', 2
+    if ($kind -notin 'service', 'pool' -or -not $name) { return $Identity }
+    if ($name -ne $Connection.Domain) { Assert-PoolName $name }
+    'pool:' + (Invoke-Api GET '/pool').domain
+}
+
+function Resolve-Endpoint([string] $Identity) {
+    $named = @(Invoke-Api GET '/endpoints' | Where-Object { $_.display_name -eq $Identity })
+    if ($named.Count -eq 1 -and -not $Identity.Contains('@')) { $named[0].endpoint } else { $Identity }
+}
+
+# Returns the addresses for a display name, in which * is a wildcard. Without a match, the server reads the text.
+function Resolve-DisplayName([string] $Name) {
+    if ($Name -match '[@=:]' -or -not $Name.Trim(' *')) { return $Name }
+    $pattern = '^' + [regex]::Escape($Name).Replace('\*', '.*') + '$'
+    $users = @(Invoke-Api GET '/users' @{ filter = $Name.Replace('*', ' ') } |
+            Where-Object { $_.display_name -match $pattern } | ForEach-Object { $_.user })
+    if ($users.Count -gt 1 -and -not $Name.Contains('*')) {
+        throw (New-Failure InvalidArgument "'$Name' can mean $($users -join ' or '). Use the address.")
+    }
+    if ($users) { $users } else { $Name }
+}
+
+# Returns the addresses for a text, or for a user from another module.
+function Resolve-User($User) {
+    if ($User.SipAddress) { return [string] $User.SipAddress }
+    $name = if ($User.DistinguishedName) { [string] $User.DistinguishedName } else { [string] $User }
+    if ($name -notmatch '^CN=') { return Resolve-DisplayName $name }
+    $found = Invoke-Api GET '/users' | Where-Object { $_.distinguished_name -eq $name }
+    if (-not $found) { throw (New-Failure not_found "There is no user '$name'.") }
+    $found.user
+}
+
+function Format-Identity($Type, [string] $Name) {
+    $pool = $Connection.PoolNames[0]
+    switch ($Type.Naming) {
+        name { "$pool\$Name" }
+        pool { "PersistentChatServer:$pool" }
+        address { $Name }
+        scope {
+            if ($Name -eq "pool:$($Connection.Domain)") { $Name = "pool:$pool" }
+            $Name -replace '^global$', 'Global' -replace '^site:', 'Site:' -replace '^user:', 'Tag:' `
+                -replace '^pool:', 'Service:PersistentChatServer:'
+        }
+    }
+}

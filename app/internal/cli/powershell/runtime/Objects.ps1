@@ -1,0 +1,90 @@
+# The objects that cmdlets return, and the changes that scripts make to them.
+
+# Returns an object of an answer with Microsoft's property names. $Key finds it again; it is empty for -InMemory.
+function ConvertTo-Object([string] $TypeName, $Answer, [bool] $AsObject, [string] $Key) {
+    $type = $Tables.Types.$TypeName
+    $name = if ($type.NameField) { $Answer.($type.NameField) }
+    $properties = [ordered] @{ PSTypeName = $type.TypeName; Identity = Format-Identity $type $name }
+    foreach ($property in $type.Properties) {
+        $properties[$property.Name] = ConvertFrom-Field $property.Kind $Answer.($property.Field) $AsObject
+    }
+    if ($type.Naming -eq 'pool') { $properties.PoolState = 'Normal' }
+    $object = [pscustomobject] $properties
+
+    # A member set is no property, so Export-Csv and Format-List leave it out.
+    $origin = @{ Pool = $Connection.PoolNames[0]; Key = $Key; AsObject = $AsObject; Saved = Copy-Properties $object }
+    $members = [Management.Automation.PSMemberSet]::new('Parley')
+    $members.Members.Add([Management.Automation.PSNoteProperty]::new('Origin', $origin))
+    $object.PSObject.Members.Add($members)
+    $object
+}
+
+function ConvertTo-StoredObject([string] $TypeName, $Answer, [bool] $AsObject) {
+    $field = $Tables.Types.$TypeName.NameField
+    $key = if ($Answer.id) { $Answer.id } elseif ($field) { $Answer.$field }
+    ConvertTo-Object $TypeName $Answer $AsObject $key
+}
+
+function ConvertFrom-Field([string] $Kind, $Value, [bool] $AsObject) {
+    if ($Kind -eq 'people') {
+        $people = [Collections.Generic.List[string]]::new()
+        foreach ($who in $Value) { $people.Add((Format-Principal $who $AsObject)) }
+        return , $people
+    }
+    if ($null -eq $Value -or '' -eq "$Value") { return $null } # scripts compare unset texts with $null
+    switch ($Kind) {
+        word { $Value.Substring(0, 1).ToUpperInvariant() + $Value.Substring(1) }
+        policy { $Value -replace '^user:' }
+        span {
+            if ($Value -like '*:*') { return [timespan] $Value }
+            [Xml.XmlConvert]::ToTimeSpan('PT' + $Value.ToUpperInvariant()) # from 1h30m0s
+        }
+        default { $Value }
+    }
+}
+
+function Format-Principal($Who, [bool] $AsObject) {
+    if ($AsObject -and $Who.name -and $Who.kind -eq 'user') { return $Who.name }
+    if ($Who.distinguished_name -and $Who.kind -ne 'user') { return $Who.distinguished_name }
+    $Who.principal
+}
+
+function Copy-Properties($Object) {
+    $copy = @{}
+    foreach ($property in $Object.PSObject.Properties) {
+        $copy[$property.Name] = $property.Value
+        if ($property.Value -is [Collections.IList]) { $copy[$property.Name] = [string[]] $property.Value }
+    }
+    $copy
+}
+
+function Get-Origin($Instance) {
+    $origin = $Instance.Parley.Origin
+    if (-not $origin) {
+        throw (New-Failure InvalidArgument '-Instance needs an object as the Get or New cmdlet has returned it.')
+    }
+    Assert-PoolName $origin.Pool
+    $origin
+}
+
+# Returns the changed properties of an object as parameters of its Set cmdlet. The other properties are not sent, so
+# an old object does not undo what others have changed.
+function Get-ChangedProperties([string] $TypeName, $Instance) {
+    $origin = Get-Origin $Instance
+    if ($Instance.Identity -ne $origin.Saved.Identity) {
+        throw (New-Failure NotSupported 'The property Identity cannot be changed.')
+    }
+    $changes = @{}
+    foreach ($property in $Tables.Types.$TypeName.Properties) {
+        $now = $Instance.($property.Name)
+        $before = $origin.Saved[$property.Name]
+        if ($property.Kind -eq 'people') {
+            $added = @($now | Where-Object { $_ -and $before -notcontains $_ })
+            $removed = @($before | Where-Object { $_ -and $now -notcontains $_ })
+            if ($added -or $removed) { $changes[$property.Parameter] = @{ Add = $added; Remove = $removed } }
+        } elseif (-not [string]::Equals("$now", "$before")) {
+            $changes[$property.Parameter] = $now
+        }
+    }
+    $changes
+}

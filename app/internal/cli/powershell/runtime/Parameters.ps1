@@ -1,0 +1,102 @@
+# From the parameters of a cmdlet to the query and the body of its request.
+
+# Warns of parameters without effect, and refuses those that parley cannot honour.
+function Assert-Parameters($Request, [hashtable] $Values) {
+    foreach ($name in $Values.Keys) {
+        $parameter = $Request.Parameters.$name
+        $value = $Values[$name]
+        if (-not $parameter) { throw (New-Failure NotSupported "The property $name cannot be changed.") }
+        if ($parameter.Selects -and (-not @($value).Count -or @($value).Where({ -not "$_".Trim() }).Count)) {
+            throw (New-Failure InvalidArgument "-$name is empty. Give it a value, or leave it out.")
+        }
+        if ($parameter.Limit -and "$value" -notmatch $parameter.Limit.Pattern) {
+            throw (New-Failure NotSupported "This value of -$name is not supported: $($parameter.Limit.Why).")
+        }
+        switch ($parameter.Role) {
+            pool { if ($name -ne 'Identity' -or $value -ne 'global') { Assert-PoolName $value } }
+            ignored { Write-Warning "-$name has no effect: $($parameter.Why)." }
+            refused { throw (New-Failure NotSupported "-$name is not supported: $($parameter.Why).") }
+        }
+    }
+}
+
+# Returns the Query and the Body for the parameters that are options of the command.
+function ConvertTo-Message($Request, [hashtable] $Values) {
+    $message = @{ Query = @{}; Body = @{} }
+    foreach ($name in $Values.Keys) {
+        $parameter = $Request.Parameters.$name
+        if ($parameter.Role -ne 'field') { continue }
+        $field = ConvertTo-Field $parameter $Values[$name] ([bool] $Values['AsObject'])
+        $place = if ($parameter.Query) { $message.Query } else { $message.Body }
+        if ($null -ne $field) { $place[$parameter.Key] = $field }
+    }
+    if ($Request.TakesReason -and $Connection.Reason) { $message.Query.reason = $Connection.Reason }
+    $message
+}
+
+# The casts also remove the wrappers that Windows PowerShell would write into the JSON.
+function ConvertTo-Field($Parameter, $Value, [bool] $AsObject) {
+    if ($Parameter.RefersTo -and "$Value") {
+        $Value = foreach ($name in $Value) { Resolve-Identity $Parameter.RefersTo $name }
+    }
+    switch ($Parameter.Kind) {
+        text { [string] $Value }
+        texts { , [string[]] $Value }
+        bool { [bool]::Parse("$Value") -xor $Parameter.Inverse }
+        number { [long]::Parse("$Value") }
+        size { if ($Value -ne 'Unlimited') { [long]::Parse($Value) } }
+        span { ([timespan] $Value).ToString('c') }
+        time { Format-Time $Value }
+        end { Format-Time (ConvertTo-EndOfPeriod $Value) }
+        list { ConvertTo-ListChange $Value $AsObject }
+    }
+}
+
+function Format-Time([datetime] $Time) {
+    $Time.ToUniversalTime().ToString('o')
+}
+
+# A day that is written without a time is included. A DateTime is exact.
+function ConvertTo-EndOfPeriod($Value) {
+    if ($Value -is [datetime]) { return $Value }
+    if ($Value -isnot [string]) { throw (New-Failure InvalidArgument '-EndDate needs a DateTime or a text.') }
+    $time = [datetime] $Value
+    if ($Value -match ':|\d\s*[ap]m' -or $time -ne $time.Date) { return $time }
+    $time.AddDays(1).AddTicks(-1)
+}
+
+# Reads @{Add=...; Remove=...; Replace=...}, a whole list, or $null for an empty list.
+function ConvertTo-ListChange($Value, [bool] $AsObject) {
+    $operations = @{ Add = 'add'; Remove = 'remove'; Replace = 'set' }
+    if ($Value -isnot [Collections.IDictionary]) { $Value = @{ Replace = $Value } }
+    $change = @{}
+    foreach ($operation in $Value.Keys) {
+        if (-not $operations[$operation]) {
+            throw (New-Failure InvalidArgument "A list takes Add, Remove and Replace, not '$operation'.")
+        }
+        $names = foreach ($name in $Value[$operation]) { if ($AsObject) { Resolve-DisplayName $name } else { $name } }
+        $change[$operations[$operation]] = [string[]] @($names)
+    }
+    $change
+}
+
+# Reads a filter such as {Name -like 'Sales*'}, and returns a test for objects. It returns nothing for plain words.
+function ConvertTo-Test([string] $TypeName, [string] $Filter) {
+    if ($Filter -notmatch '\s-(eq|ne|like|notlike|match|and|or|gt|ge|lt|le|contains|in)\s') { return }
+    $form = '^\s*(\w+)\s+-(eq|ne|like|notlike)\s+(?:"([^"$`]*)"|''([^'']*)''|\$null)\s*$'
+    if ($Filter -notmatch $form -or $Tables.Types.$TypeName.Properties.Name -notcontains $Matches[1]) {
+        throw (New-Failure NotSupported ('-Filter can only compare one property with a text, by -eq, -ne, -like ' +
+                'or -notlike. Use Where-Object.'))
+    }
+    @{ Property = $Matches[1]; Operator = $Matches[2]; Text = "$($Matches[3])$($Matches[4])" }
+}
+
+function Test-Object($Object, $Test) {
+    $value = [string] $Object.($Test.Property)
+    switch ($Test.Operator) {
+        eq { $value -eq $Test.Text }
+        ne { $value -ne $Test.Text }
+        like { $value -like $Test.Text }
+        notlike { $value -notlike $Test.Text }
+    }
+}

@@ -1,0 +1,234 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+)
+
+// workstation has the PowerShell module, and the credentials of a pool in memory.
+type workstation struct {
+	*testing.T
+	dir, server string
+	pool        *admintest.Pool
+}
+
+func newWorkstation(t *testing.T) *workstation {
+	t.Helper()
+	w := &workstation{T: t, dir: t.TempDir(), pool: admintest.New(t, "")}
+	parley(t, 0, "powershell", w.dir)
+	parley(t, 0, "pool", "init", "--dir", w.path("pool"), "--nodes", "1")
+	fill(t, w.pool)
+	w.pool.Nodes = []admin.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
+	w.server = serveAPI(t, w.path("pool"), w.pool)
+	w.parley("user", "set", "alice", "--display-name", "Alice Lee")
+	return w
+}
+
+func (w *workstation) path(name string) string { return filepath.Join(w.dir, name) }
+
+func (w *workstation) parley(args ...string) string {
+	w.Helper()
+	pool := []string{"--server", w.server, "--credentials", w.path("pool/admin.token")}
+	return parley(w.T, 0, slices.Concat(args, pool)...)
+}
+
+func (w *workstation) read(name string) string {
+	w.Helper()
+	text, err := os.ReadFile(name)
+	if err != nil {
+		w.Fatal(err)
+	}
+	return string(text)
+}
+
+// run runs a script in New York's time zone, after testdata/powershell/prelude.ps1. It returns all output.
+func (w *workstation) run(script string, environ ...string) string {
+	w.Helper()
+	cmd := exec.CommandContext(w.Context(), "pwsh", "-NoProfile", "-NonInteractive", "-Command",
+		". testdata/powershell/prelude.ps1\n"+script)
+	cmd.Env = slices.Concat(os.Environ(), environ, []string{"WORK=" + w.dir, "SERVER=" + w.server, "NO_COLOR=1",
+		"HOME=" + w.TempDir(), "TZ=America/New_York", "POWERSHELL_TELEMETRY_OPTOUT=1", "POWERSHELL_UPDATECHECK=Off"})
+	said, err := cmd.CombinedOutput()
+	if err != nil {
+		w.Fatalf("%v\n%s", err, said)
+	}
+	return string(said)
+}
+
+func needPrograms(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			t.Skipf("%s is not installed; `make peers STEP=powershell` installs it", name)
+		}
+	}
+}
+
+func TestPowerShellObjects(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	newWorkstation(t).run("testdata/powershell/objects.ps1")
+}
+
+func TestPowerShellNamesAreText(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	newWorkstation(t).run("testdata/powershell/names.ps1")
+}
+
+func TestPowerShellKeepsToVersion5(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh", "mcs")
+	newWorkstation(t).run("testdata/powershell/windows.ps1")
+}
+
+func TestPowerShellGuards(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	w.parley("category", "set", "General", "--direct-conversations")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	w.pool.Must(t, alice, &chat.OpenDirect{Notes: true})
+	direct := w.pool.Must(t, alice, &chat.OpenDirect{With: []event.Principal{"sip:bob@contoso.test"}}).Result.Room
+	w.parley("admin", "token", "new", "second", "--roles", "administrator")
+	w.parley("approval", "on")
+	before := w.pool.State().Offset()
+
+	w.run("testdata/powershell/guards.ps1", "DIRECT="+string(direct))
+	if added := w.pool.State().Offset() - before; added != 1 || !strings.Contains(w.parley("approval", "list"), "tidy up") {
+		t.Errorf("%d events, want only the request for approval:\n%s", added, w.parley("log", "dump"))
+	}
+}
+
+func TestPowerShellChecksTheServerAndHidesTheToken(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	parley(t, 0, "pool", "init", "--dir", w.path("other"), "--nodes", "1")
+	said := w.run("testdata/powershell/connection.ps1", "SERVER_WITH_OTHER_NAME="+w.relayAt("127.0.0.2:0"))
+	token := strings.TrimSpace(w.read(w.path("pool/admin.token")))
+	if strings.Contains(said, token) || !strings.Contains(said, "VERBOSE: GET") || !strings.Contains(said, "StackTrace") {
+		t.Errorf("the output has the token, or lacks requests or errors:\n%s", said)
+	}
+}
+
+// relayAt makes the server reachable at another address, and returns that as a URL.
+func (w *workstation) relayAt(address string) string {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		w.Skipf("this machine has no second loopback address: %v", err)
+	}
+	w.Cleanup(func() { _ = listener.Close() })
+	pass := func(to, from net.Conn) {
+		_, _ = io.Copy(to, from) // either side may hang up
+		_ = to.Close()
+	}
+	go func() {
+		for {
+			client, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			if server, err := net.Dial("tcp", strings.TrimPrefix(w.server, "https://")); err == nil {
+				go pass(server, client)
+				go pass(client, server)
+			}
+		}
+	}()
+	return "https://" + listener.Addr().String()
+}
+
+// The file has pairs of lines: a cmdlet, and the command that does the same.
+const sameEvents = "testdata/powershell/same-events.txt"
+
+func pairsOf(text string) (cmdlets []string, commands [][]string) {
+	for line := range strings.Lines(strings.ReplaceAll(text, "\n    ", " ")) {
+		if command, ok := strings.CutPrefix(line, "parley "); ok {
+			commands = append(commands, strings.Fields(command))
+		} else if strings.Contains(line, "-Cs") {
+			cmdlets = append(cmdlets, line)
+		}
+	}
+	return cmdlets, commands
+}
+
+// ofOneRequest matches what differs between two equal requests.
+var ofOneRequest = regexp.MustCompile(`"(command|hash|key)":"[^"]*"`)
+
+func TestPowerShellLeavesTheEventsOfTheCommands(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	byCmdlets, byCommands := newWorkstation(t), newWorkstation(t)
+	cmdlets, commands := pairsOf(byCmdlets.read(sameEvents))
+	byCmdlets.run("Set-Location $env:WORK\n" + strings.Join(cmdlets, ""))
+	for _, command := range commands {
+		before := byCommands.pool.State().Offset()
+		for i := range command {
+			command[i] = strings.NewReplacer("$WORK", byCommands.dir, `""`, "").Replace(command[i])
+		}
+		byCommands.parley(command...)
+		if byCommands.pool.State().Offset() == before {
+			t.Errorf("parley %s leaves no event", command)
+		}
+	}
+	events := func(w *workstation) []string {
+		return strings.Split(ofOneRequest.ReplaceAllString(w.parley("log", "dump", "--json"), ""), "\n")
+	}
+	got, want := events(byCmdlets), events(byCommands)
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			t.Fatalf("a cmdlet leaves\n%s\nbut its command\n%s", got[i], want[i])
+		}
+	}
+}
+
+// Each cmdlet that changes something is compared with its command, with every parameter that it sends.
+func TestAllChangesOfCmdletsAreCompared(t *testing.T) {
+	w := &workstation{T: t, dir: t.TempDir()}
+	parley(t, 0, "powershell", w.dir)
+	var tables struct {
+		Requests map[string]struct {
+			Method, Path string
+			Parameters   map[string]struct{ Role string }
+		}
+	}
+	_, text, _ := strings.Cut(w.read(w.path("Parley/Parley.psm1")), "$Tables = ConvertFrom-Json @'")
+	if err := json.NewDecoder(strings.NewReader(text)).Decode(&tables); err != nil || len(tables.Requests) == 0 {
+		t.Fatal(cmp.Or(err, io.EOF))
+	}
+	cmdlets, _ := pairsOf(w.read(sameEvents))
+	for name, request := range tables.Requests {
+		if request.Method == "GET" || request.Path == "" {
+			continue
+		}
+		var calls []string
+		for _, line := range cmdlets {
+			if _, call, ok := strings.Cut(line, name+" "); ok {
+				calls = append(calls, strings.Fields(call)...)
+			}
+		}
+		if calls == nil {
+			t.Errorf("%s lacks %s", sameEvents, name)
+		}
+		for parameter, p := range request.Parameters {
+			if p.Role == "field" && !slices.Contains(calls, "-"+parameter) {
+				t.Errorf("%s lacks %s -%s", sameEvents, name, parameter)
+			}
+		}
+	}
+}

@@ -1,0 +1,75 @@
+# Filters.
+$null = New-CsPersistentChatAddin -Name Wiki -Url https://wiki.test/
+$stage = New-CsPersistentChatRoom -Name Stage -Category General -Type Auditorium -Addin Wiki -Description Speeches `
+    -Invitations False -Disabled $true
+Set-CsPersistentChatRoom $stage -Members 'Alice Lee' -Managers 'Alice Lee' -AsObject
+$filters = @{ Filter = 'sta' }, @{ Filter = 'speech'; SearchDescription = $true }, @{ Filter = { Name -like 'S*' } },
+    @{ Addin = 'chat.test\Wiki' }, @{ Member = 'sip:alice@contoso.test' }, @{ Manager = 'sip:alice@contoso.test' },
+    @{ Privacy = 'Closed' }, @{ Type = 'Auditorium' }, @{ Invitations = 'False' }, @{ Disabled = $true },
+    @{ Filter = { Description -ne $null }; ResultSize = 1 }
+foreach ($filter in $filters) { Same Stage (Get-CsPersistentChatRoom @filter).Name }
+Same Lobby (Get-CsPersistentChatRoom -ResultSize 1).Name
+Same '' (Get-CsPersistentChatRoom -ResultSize 0)
+Same '' (Get-CsPersistentChatRoom -ChatContentExceedsMB 1)
+Same 'Alice Lee' (Get-CsPersistentChatRoom Stage -AsObject).Managers
+Same 'sip:alice@contoso.test|User' (Get-CsPersistentChatEligiblePrincipal -Room Stage -Presenters |
+        ForEach-Object { $_.Identity, $_.PersistentChatPrincipalType })
+Same sip:bob@contoso.test (Get-CsPersistentChatEligiblePrincipal -Category General -Filter b*).Identity
+Same 'PersistentChatServer:chat.test|Normal' (Get-CsPersistentChatState -Filter *.test).PSObject.Properties.Value
+
+# -Instance stores what a script has changed, and undoes nothing else.
+$stage.Description = 'Talks'
+$stage.Members.Add('sip:bob@contoso.test')
+Set-CsPersistentChatRoom -Instance $stage -Disabled $false
+$now = Get-CsPersistentChatRoom Stage
+Same 'Talks|False|sip:alice@contoso.test|sip:bob@contoso.test' (@($now.Description, $now.Disabled) + $now.Members)
+$stage.Description = 'Speeches'
+$stage | Set-CsPersistentChatRoom
+Same Speeches (Get-CsPersistentChatRoom Stage).Description
+$stage.ChatRoomUri = 'other'
+Fails 'cannot be changed' { $stage | Set-CsPersistentChatRoom }
+$general = Get-CsPersistentChatCategory General
+$general.Invites = $true
+Set-CsPersistentChatCategory -Instance $general
+Same True (Get-CsPersistentChatCategory General).Invites
+
+# -InMemory stores nothing.
+$draft = New-CsPersistentChatComplianceConfiguration service:PersistentChatServer:chat.test -InMemory -AdapterName Ours
+Same 'Global' (Get-CsPersistentChatComplianceConfiguration).Identity
+Same '00:15:00|False' ($draft.RunInterval, $draft.AddUserDetails)
+$draft.RunInterval = '1.02:00:00'
+Set-CsPersistentChatComplianceConfiguration -Instance $draft
+$stored = Get-CsPersistentChatComplianceConfiguration -Filter service:*
+Same 'Service:PersistentChatServer:chat.test|Ours|26|True' ($stored.Identity, $stored.AdapterName,
+    $stored.RunInterval.TotalHours, ($null -eq $stored.AdapterType))
+$stored | Remove-CsPersistentChatComplianceConfiguration
+Same 'Global' (Get-CsPersistentChatComplianceConfiguration).Identity
+
+# Users, and a pipeline that goes on after an error.
+Same Tag:staff (New-CsPersistentChatPolicy Staff -EnablePersistentChat $true).Identity
+$users = 'nobody', '* Lee', [pscustomobject] @{ SipAddress = 'sip:bob@contoso.test' }
+$granted = $users | Grant-CsPersistentChatPolicy -PolicyName Staff -PassThru -ErrorAction SilentlyContinue
+Same 'sip:alice@contoso.test|sip:bob@contoso.test|staff|staff' ($granted.SipAddress + $granted.PersistentChatPolicy)
+Same '' (New-CsPersistentChatEndpoint -SipAddress sip:old@contoso.test -DisplayName 'Old chat')
+Same sip:old@contoso.test (Get-CsPersistentChatEndpoint 'Old chat').SipAddress
+
+# Exports.
+Set-Location $env:WORK
+Export-CsPersistentChatData -DBInstance sql.test\rtc -FileName 'all[1].jsonl' -Report export.html
+Same True ((Get-Content export.html -Raw) -match 'Rooms:</td><td>2<')
+Fails not_found { Export-CsPersistentChatData -DBInstance sql.test -FileName 'all[1].jsonl' -Scope Missing }
+Fails 'invalid' { Import-CsPersistentChatData -DBInstance sql.test -FileName export.html }
+$bytes = Export-CsPersistentChatData -DBInstance sql.test -AsBytes -Level RoomDirectory
+Set-CsPersistentChatRoom Stage -Description Changed
+Import-CsPersistentChatData -DBInstance sql.test -FileName 'all[1].jsonl' -WhatIf
+Same Changed (Get-CsPersistentChatRoom Stage).Description
+$bytes | Import-CsPersistentChatData -DBInstance sql.test -Report import.html
+Same Speeches (Get-CsPersistentChatRoom Stage).Description
+Same 'all[1].jsonl|export.html|import.html' (Get-ChildItem -File | Where-Object Extension -NE .ps1).Name
+
+# Help.
+foreach ($command in Get-Command -Module Parley) {
+    $help = Get-Help $command.Name
+    $undescribed = $help.parameters.parameter | Where-Object { -not $_.PSObject.Properties['description'] }
+    Same '' ($undescribed | ForEach-Object name | Where-Object { $_ -notin 'WhatIf', 'Confirm' })
+}
