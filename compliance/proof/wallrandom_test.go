@@ -88,7 +88,18 @@ func (c *chance) ofDirectory() chat.Command {
 		&chat.CreateCategory{ID: guid[event.CategoryID](c.IntN(3)), Info: c.categoryInfo()}, &chat.ChangeCategory{ID: guid[event.CategoryID](c.IntN(3)), Info: c.categoryInfo()},
 		pick[chat.Command](c, &chat.SetPolicy{Scope: scope, Info: event.PolicyInfo{Enabled: c.IntN(3) > 0}, Create: true}, &chat.RemovePolicy{Scope: scope, Force: true},
 			&chat.GrantPolicy{Users: list(c.person()), Scope: pick(c, "", scope)}, &chat.PlacePool{Site: pick(c, "london", "paris")}),
+		c.ofGroupPolicies(),
 		&chat.ImportFormerAddresses{List: list(event.FormerAddressImported{User: c.person(), Until: 1e18 + 1, ID: c.state.People().ID(c.person())})})
+}
+
+// ofGroupPolicies returns a command about the policies of groups and units, of which one allows chat and one forbids it.
+func (c *chance) ofGroupPolicies() chat.Command {
+	scope := pick[event.Scope](c, "", "", "user:allows", "user:forbids")
+	if _, exists := c.state.Policies().Policy(scope); !exists && scope != "" {
+		return &chat.SetPolicy{Scope: scope, Info: event.PolicyInfo{Enabled: scope == "user:allows"}, Create: true}
+	}
+	grantee := pick(c, event.GroupPrincipal(c.groupID()), event.UnitPrincipal(c.unitID()))
+	return &chat.GrantPolicy{GroupsAndUnits: list(grantee), Scope: scope}
 }
 
 func (c *chance) ofRooms() chat.Command {

@@ -1,5 +1,7 @@
 package event
 
+import "slices"
+
 // AddInID is the GUID of an add-in, same form as RoomID.
 type AddInID string
 
@@ -60,7 +62,7 @@ func (*AddInRemoved) traits() KindTraits {
 }
 
 // Scope says where a policy or a configuration applies: "global", "site:NAME", "pool:DOMAIN", and for a policy also
-// "user:TAG", which is granted to users. See package projections/chat/policy.
+// "user:TAG", which is granted to users, groups and units. See package projections/chat/policy.
 type Scope string
 
 // PolicyInfo has the settable fields of a policy.
@@ -101,13 +103,18 @@ func (*PolicyRemoved) traits() KindTraits {
 	}
 }
 
-// PolicyGranted grants a policy to users. An empty scope revokes their grants.
+// PolicyGranted grants a policy to users, groups and organisational units. An empty scope revokes their grants.
 //
 //wiregen:kind 62
 type PolicyGranted struct {
 	Users []Principal `wire:"1" siem:"send"`
 	Scope Scope       `wire:"2" hidden:"label" siem:"send"`
+
+	GroupsAndUnits []Principal `wire:"3" json:",omitempty" since:"v0.7" siem:"send"`
 }
+
+// Grantees returns the users, groups and units.
+func (e *PolicyGranted) Grantees() []Principal { return slices.Concat(e.Users, e.GroupsAndUnits) }
 
 func (*PolicyGranted) traits() KindTraits {
 	return KindTraits{
@@ -115,7 +122,24 @@ func (*PolicyGranted) traits() KindTraits {
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
 		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .Scope}}Granted the policy “{{.Scope}}” to{{else}}Took their own policy from{{end}} " +
-			"{{name .Users}}",
+			"{{name .Grantees}}",
+	}
+}
+
+// ChatForbidden ends the access of users to whom a policy forbids chat since the same command has changed their groups
+// or units. The changes themselves cannot end it: somebody who moves between two groups is in neither for one event.
+//
+//wiregen:kind 109
+type ChatForbidden struct {
+	Users []Principal `wire:"1" siem:"send"`
+}
+
+func (*ChatForbidden) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.7", CausedBy: ByOtherEvent, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Signed out {{name .Users}}, because a policy forbids chat with their new groups or unit",
 	}
 }
 

@@ -44,6 +44,9 @@ func (a *arrival) step(word string) Command {
 	verb, name, _ := strings.Cut(word, ":")
 	p := map[string]event.Principal{"bob": a.bob, "*": Everyone, "domain": event.DomainPrincipal("branch.test"),
 		"team": a.team, "staff": a.staff, "desk": a.desk, "floor": a.floor}[name]
+	if c := a.policyStep(verb, p); c != nil {
+		return c
+	}
 	unit, _ := p.Unit()
 	group := func(add, remove []event.Principal) Command {
 		id, _ := p.Group()
@@ -114,6 +117,8 @@ func TestUnreadBeginsWithAccess(t *testing.T) {
 		"everybody":             "!grant:*",
 		"new account":           "remove grant:* !create",
 		"enabled later":         "remove create+disable grant:* !enable disable enable",
+		"policy of a group":     "pool-off remove create grant:* on:team !join:team",
+		"policy granted later":  "pool-off remove create grant:* move:desk !on:desk",
 		"disabled for a while":  "!grant:* disable enable",
 		"changed sides":         "alice-joins:staff barrier grant:* join:team !leave:team+join:staff",
 		"changed sides, open":   "alice-joins:staff barrier open join:team !leave:team+join:staff",

@@ -23,6 +23,11 @@ func (s *State) ClaimNeedsEvent(user event.Principal, claim chatcmd.GroupsClaim)
 	return accounts.ClaimNeedsEvent(&s.state, user, claim)
 }
 
+// ClaimConcernsPolicy reports whether a groups claim may change the chat policy of an account that is not disabled.
+func (s *State) ClaimConcernsPolicy(user event.Principal, claim chatcmd.GroupsClaim) bool {
+	return accounts.ClaimConcernsPolicy(&s.state, user, claim)
+}
+
 // ClaimForm returns how the provider has sent the groups claim of an account. It is zero if that is not known.
 func (s *State) ClaimForm(user event.Principal) event.ClaimForm { return s.state.ClaimForm(user) }
 

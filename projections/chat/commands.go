@@ -139,6 +139,7 @@ var commands = []row{
 	command(104, admins(roles.UserChange), accounts.Decider.UnbindAccount),
 	command(105, admins(roles.PoolItself), accounts.Decider.ConfirmSignIn),
 	command(106, admins(roles.PoolItself), accounts.Decider.EndProviderSignIns),
+	command(109, admins(roles.PoolItself), accounts.Decider.FollowGroupsClaim),
 	command(107, users(roles.ActAsUser), accounts.Decider.IssueDevicePassword),
 	command(108, admins(roles.AdminChange), accounts.Decider.SetDeviceRule),
 	command(115, admins(roles.UserChange), accounts.Decider.AcceptGroups),

@@ -108,6 +108,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 			return out, err
 		}
 	}
+	if out, err = accounts.Decider(d).WithGroupGrants(out); err != nil {
+		return out, err
+	}
 	if out, err = accounts.Decider(d).WithEndings(out); err != nil {
 		return out, err
 	}

@@ -18,6 +18,13 @@ func naiveEnabled(s *State, by event.Principal) bool {
 		return false
 	}
 	scopes := []event.Scope{event.Scope("pool:" + s.Domain()), event.Scope("site:" + s.Site()), "global"}
+	for _, allows := range []bool{true, false} { // what forbids gets to the front
+		for g := range s.Policies().GroupGrants() {
+			if p, _ := s.Policies().Policy(g.Scope); p.Info.Enabled == allows && naiveContains(s, g.User, by) {
+				scopes = append([]event.Scope{g.Scope}, scopes...)
+			}
+		}
+	}
 	for g := range s.Policies().Grants() {
 		if g.User == by {
 			scopes = append([]event.Scope{g.Scope}, scopes...)
@@ -84,6 +91,10 @@ func (m *machine) poolRequest() Request {
 	case 0:
 		return admins(&RemovePolicy{Scope: scope, Force: create})
 	case 1:
+		if create {
+			grantee, tag := pick(m.t, "grantee", m.shared()), pick(m.t, "tag", []event.Scope{"user:x", "user:y", ""})
+			return admins(&GrantPolicy{GroupsAndUnits: []event.Principal{grantee}, Scope: tag})
+		}
 		return admins(&GrantPolicy{Users: []event.Principal{u, pick(m.t, "other", m.users)}, Scope: pick(m.t, "tag", []event.Scope{"user:x", "user:y", ""})})
 	case 2:
 		return admins(&SetConfiguration{Scope: scope, Info: config, Create: create})

@@ -85,6 +85,11 @@ func world(t *testing.T, rng *rand.Rand) (s *State, users []event.Principal, roo
 	}
 	foldPolicies(rng, users, func(e event.Event) { fold("", e) })
 	shared := foldDirectory(rng, users, func(e event.Event) { fold("", e) })
+	for _, tag := range []event.Scope{"user:x", "user:y"} {
+		if _, exists := s.Policies().Policy(tag); exists {
+			fold("", &event.PolicyGranted{Scope: tag, GroupsAndUnits: some(rng, shared[:6], 3)})
+		}
+	}
 	all := slices.Concat([]event.Principal{"*", "domain:a.test", "domain:b.test", "domain:c.test"}, users, users, shared)
 	list := func(n int) (l []event.Principal) {
 		for range rng.IntN(n) {

@@ -364,6 +364,10 @@ func (w *wallWorld) directoryChange() Command {
 		if w.oneOf(3) {
 			return &SetPolicy{Scope: drawn(w.rng, []event.Scope{"user:x", "user:x", "global"}), Info: event.PolicyInfo{Enabled: !w.oneOf(3)}, Create: w.oneOf(2)}
 		}
+		if w.oneOf(2) {
+			grantee, scope := drawn(w.rng, w.shared), drawn(w.rng, []event.Scope{"user:x", "user:x", ""})
+			return &GrantPolicy{GroupsAndUnits: []event.Principal{grantee}, Scope: scope}
+		}
 		return drawn(w.rng, []Command{&GrantPolicy{Users: []event.Principal{u.URI}, Scope: "user:x"}, &RemovePolicy{Scope: drawn(w.rng, []event.Scope{"user:x", "global"})}})
 	case n < 9:
 		cat, _ := w.s.Category(drawn(w.rng, w.places))

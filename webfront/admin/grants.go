@@ -2,29 +2,32 @@ package admin
 
 import (
 	"net/http"
+	"slices"
 
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
 )
 
 func (a *API) grantRoutes() []core.Route {
-	return []core.Route{{Method: "POST", Path: "/policies/grant", Right: roles.PolicyGrant, Summary: "Grant a policy to users, to all of them or none",
+	return []core.Route{{Method: "POST", Path: "/policies/grant", Right: roles.PolicyGrant,
+		Summary: "Grant a policy to users, groups and organisational units, to all of them or none",
 		In: GrantPolicy{}, Out: Granted{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.grant)}}
 }
 
 func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *GrantPolicy) error {
-	cmd := &chat.GrantPolicy{}
+	cmd := &chat.GrantPolicy{Users: []event.Principal{}}
 	var err error
 	if g.Policy != nil && *g.Policy != "" {
 		if cmd.Scope, err = objects.ScopeOf(*g.Policy); err != nil {
 			return objects.InField("policy", err)
 		}
 	}
-	if len(g.Users) == 0 {
-		return chat.Refuse(chat.CodeInvalid, "at least one user is required").InField("users")
+	if len(g.Users)+len(g.Groups)+len(g.Units) == 0 {
+		return chat.Refuse(chat.CodeInvalid, "at least one user, group or unit is required").InField("users")
 	}
 	s := a.Pool.State()
 	for _, name := range g.Users {
@@ -34,7 +37,20 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *Gr
 		}
 		cmd.Users = append(cmd.Users, u)
 	}
+	groups, err := objects.GroupsNamed(s, g.Groups)
+	if err != nil {
+		return objects.InField("groups", err)
+	}
+	units, err := objects.UnitsNamed(s, g.Units)
+	if err != nil {
+		return objects.InField("units", err)
+	}
+	cmd.GroupsAndUnits = slices.Concat(groups, units)
+	if err := s.CheckFormat(&event.PolicyGranted{GroupsAndUnits: cmd.GroupsAndUnits}); err != nil {
+		return err
+	}
 	return a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, Granted{Users: cmd.Users, Policy: cmd.Scope, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK,
+			Granted{Users: cmd.Users, Groups: groups, Units: units, Policy: cmd.Scope, Offset: out.Offset})
 	})
 }

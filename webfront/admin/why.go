@@ -56,10 +56,12 @@ func why(s *chat.State, room *chat.Room, u *chat.User) (out []Condition) {
 	default:
 		add("account", "R15", true, nil, "The account is enabled")
 	}
-	if p := s.Policies().For(u.URI); p == nil {
+	if choice := s.Policies().Choose(u.URI); choice.Policy == nil {
 		add("policy", "R15", true, nil, "No policy applies, so the account decides")
 	} else {
-		add("policy", "R15", p.Info.Enabled, nil, "The policy %q %s chat", strings.TrimPrefix(string(p.Scope), "user:"), pick(p.Info.Enabled, "allows", "forbids"))
+		add("policy", "R15", choice.Allows(), desk.ChainTo(s, u.URI, []event.Principal{choice.Grantee}),
+			"The policy %q %s chat", strings.TrimPrefix(string(choice.Policy.Scope), "user:"),
+			pick(choice.Allows(), "allows", "forbids"))
 	}
 	c, _ := s.Category(room.Info.Category)
 	allowed, denied := desk.ChainTo(s, u.URI, c.Info.Allowed), desk.ChainTo(s, u.URI, c.Info.Denied)

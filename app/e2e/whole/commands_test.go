@@ -25,6 +25,7 @@ const byTheClock = "MarkIndex CommitIndex EndCrossings"
 var unreached = []struct{ commands, reason string }{
 	{"RaiseFormat FinishUpgrade ConfirmDelivery", "only in a pool of an earlier format: app/e2e/processes"},
 	{"UnbindAccount ConfirmSignIn EndProviderSignIns AcceptGroups", "only with single sign-on: webfront/browser"},
+	{"FollowGroupsClaim", "only with single sign-on: webfront/browser"},
 	{"ResetPassword ReleaseFeed", "only with a mail server: app/internal/node"},
 	{"OweInvitation IssueInvitationLink SettleInvitation NoteMailbox", "only with a mail server: app/e2e/whole/mail"},
 	{"SubscribePush", "only with a push service: webfront/browser"},

@@ -94,6 +94,7 @@ func init() {
 		{"erase-user", 2, administered, quick, eraseUser},
 		{"end-sign-ins", 1, administered, quick, endSignIns},
 		{"group", 5, administered, quick, changeGroup},
+		{"site-policy", 2, administered, quick, forbidChatAtSite},
 		{"barrier", 5, administered, quick, changeBarrier},
 		{"crossing", 2, administered, quick, crossBarrier},
 		{"hold", 5, administered, quick, setOrReleaseHold},

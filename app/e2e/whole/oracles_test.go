@@ -35,6 +35,7 @@ var oracles = []oracle{
 	{"preview", duringOperations, nil},
 	{filePolicyOracle, duringOperations, nil},
 	{listOracle, duringOperations, nil},
+	{chatPolicyOracle, duringOperations, nil},
 	{noticeOracle, duringOperations, nil},
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},

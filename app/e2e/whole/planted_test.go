@@ -75,6 +75,10 @@ var plantedBugs = append([]plantedBug{
 		Name: "an earlier acceptance counts", File: "projections/chat/internal/state/monitoringnotice.go",
 		Is: "accepted.Version != notice.Version", Becomes: "accepted.Version != notice.Version && !BUG",
 	}},
+	{chatPolicyOracle, signInReturns, "site-policy#1", planted.Bug{
+		Name: "a move under a policy ends no sign-in", File: "projections/chat/internal/rules/accounts/groupgrants.go",
+		Is: "if d.State.Enabled(was) &&", Becomes: "if !BUG && d.State.Enabled(was) &&",
+	}},
 	{"file reading", fileIsNeverRead, "file-reading#1 file-reading#2 file-reading#3", planted.Bug{
 		Name: "the job for earlier files skips them", File: "app/internal/node/filereading/filereading.go",
 		Is: "isNew != w.urgent {", Becomes: "isNew != w.urgent || BUG && !isNew {",

@@ -265,10 +265,13 @@ func (r *verbRun) argument(args []string) ([]string, error) {
 	switch {
 	case slices.Contains(args, ""):
 		return nil, shell.Usagef("%s: %s is empty", r.cmd.CommandPath(), r.v.ArgWord)
-	case len(args) > 0 || r.v.Arg == verbs.OneOrAll:
+	case len(args) > 0 || r.v.Arg == verbs.OneOrAll || slices.ContainsFunc(r.v.ArgOr, r.cmd.Flags().Changed):
 		return args, nil
 	case r.v.ArgElse != "":
 		return []string{r.v.ArgElse}, nil
+	case len(r.v.ArgOr) > 0:
+		return nil, shell.Usagef("%s: no %s given, and no --%s", r.cmd.CommandPath(), r.v.ArgWord,
+			strings.Join(r.v.ArgOr, " or --"))
 	}
 	return nil, shell.Usagef("%s: no %s given", r.cmd.CommandPath(), r.v.ArgWord)
 }

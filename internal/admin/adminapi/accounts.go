@@ -89,8 +89,10 @@ type FactorsReset struct {
 
 // GrantPolicy is the body of POST /policies/grant (Grant-CsPersistentChatPolicy).
 type GrantPolicy struct {
-	Users  []string `json:"users" doc:"at least one"`
-	Policy *string  `json:"policy" doc:"name of a policy for users; null revokes the users' grants"`
+	Users  []string `json:"users,omitempty" doc:"at least one user, group or unit is required"`
+	Policy *string  `json:"policy" doc:"name of a policy for users; null revokes the grants"`
+	Groups []string `json:"groups,omitempty" doc:"the policy applies to their members, at any depth"`
+	Units  []string `json:"units,omitempty" doc:"organisational units; the policy applies to the users in and below them"`
 }
 
 // Granted is the answer to POST /policies/grant.
@@ -98,6 +100,8 @@ type Granted struct {
 	Users  []event.Principal `json:"users"`
 	Policy event.Scope       `json:"policy"`
 	Offset event.Offset      `json:"offset"`
+	Groups []event.Principal `json:"groups,omitempty"`
+	Units  []event.Principal `json:"units,omitempty"`
 }
 
 // SignIn is a sign-in, a token or a connection of a user.

@@ -227,6 +227,7 @@ func everyKind() []event.Event {
 		&event.InvitationOwed{User: "sip:bob@contoso.test", Provider: true, Language: "de"},
 		&event.InvitationSettled{User: "sip:bob@contoso.test", Outcome: event.InvitationRefused},
 		&event.MailboxNoted{User: "sip:bob@contoso.test", Refusal: "550 5.1.1 no such user"},
+		&event.ChatForbidden{Users: []event.Principal{"sip:bob@contoso.test"}},
 	}
 }
 

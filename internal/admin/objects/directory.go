@@ -31,6 +31,8 @@ type Group struct {
 	Walls string `json:"walls,omitempty" doc:"for people: the sides of information barriers that it is, or is part of"`
 
 	ClaimValue string `json:"claim_value,omitempty" doc:"whoever has it in the provider's groups claim is a member"`
+
+	Policy event.Scope `json:"policy,omitempty" doc:"chat policy that is granted to the group"`
 }
 
 // GroupChange is the body of POST and PATCH. Missing fields stay as they are.
@@ -59,7 +61,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 		Path: "/groups", Key: "group", Noun: "group", Identity: "name, GUID, group:GUID or distinguished name",
 		Read: roles.UserRead, Create: roles.UserChange, Change: roles.UserChange, Remove: roles.UserChange,
 		Lists: "Groups, by name", Makes: "Create a group", Alters: "Change a group; users who lose the right to be in a room leave it",
-		Drops: "Remove a group that no category refers to", AsObjects: true,
+		Drops: "Remove a group that has no policy, and that no category refers to", AsObjects: true,
 		ListParams: []Param{{Name: "filter", Doc: "words in the name or description"},
 			{Name: "member", Doc: "only groups that contain one of these, directly or through other groups",
 				Many: true, Exists: FoundBy(Principal)}},
@@ -90,6 +92,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 				Members: v.list(slices.Collect(d.Members(p))), MemberOf: v.list(d.MemberOf(p)), DistinguishedName: v.State.DistinguishedName(p), Revision: g.Revision}
 			out.Users = v.usersIn(p)
 			out.Walls = apart.DescribeSides(v.State, p)
+			out.Policy = v.State.Policies().Granted(p)
 			out.ClaimValue = g.Info.ClaimValue
 			return out
 		},
@@ -156,6 +159,18 @@ func findGroup(s *chat.State, identity string) (directory.Group, error) {
 	return directory.Group{}, chat.Refuse(chat.CodeNotFound, "there is no group %q", identity)
 }
 
+// GroupsNamed returns the groups in a list of a request.
+func GroupsNamed(s *chat.State, list []string) (groups []event.Principal, err error) {
+	for _, name := range namesIn(list, func(name string) (directory.Group, error) { return findGroup(s, name) }) {
+		g, err := findGroup(s, name)
+		if err != nil {
+			return nil, err
+		}
+		groups = append(groups, event.GroupPrincipal(g.ID))
+	}
+	return groups, nil
+}
+
 // Unit is an organisational unit in the API.
 type Unit struct {
 	Unit              event.Principal `json:"unit" doc:"principal of the unit: ou:GUID"`
@@ -168,6 +183,8 @@ type Unit struct {
 	Revision          event.Offset    `json:"revision"`
 
 	Walls string `json:"walls,omitempty" doc:"for people: the sides of information barriers that it is, or is part of"`
+
+	Policy event.Scope `json:"policy,omitempty" doc:"chat policy that is granted to the unit"`
 }
 
 // UnitChange is the body of POST and PATCH. Missing fields stay as they are.
@@ -188,7 +205,7 @@ func Units() *Resource[directory.Unit, Unit, UnitChange, *UnitChange] {
 		Path: "/units", Key: "unit", Noun: "organisational unit", Identity: "distinguished name, GUID or ou:GUID",
 		Read: roles.UserRead, Create: roles.UserChange, Change: roles.UserChange, Remove: roles.UserChange,
 		Lists: "Organisational units, by distinguished name", Makes: "Create an organisational unit", Alters: "Change or move an organisational unit",
-		Drops:      "Remove an empty organisational unit that no category refers to",
+		Drops:      "Remove an empty organisational unit that has no policy, and that no category refers to",
 		ListParams: []Param{{Name: "filter", Doc: "words in the distinguished name or description"}},
 		Find:       findUnit,
 		List: func(_ context.Context, s *chat.State, q url.Values) (out []directory.Unit, err error) {
@@ -210,6 +227,7 @@ func Units() *Resource[directory.Unit, Unit, UnitChange, *UnitChange] {
 				DistinguishedName: v.State.DistinguishedName(p), Revision: u.Revision}
 			out.Users = v.usersIn(p)
 			out.Walls = apart.DescribeSides(v.State, p)
+			out.Policy = v.State.Policies().Granted(p)
 			return out
 		},
 		Make: func(s *chat.State, c *UnitChange) (chat.Command, error) {
@@ -241,6 +259,18 @@ func findUnit(s *chat.State, identity string) (directory.Unit, error) {
 		return *u, nil
 	}
 	return directory.Unit{}, chat.Refuse(chat.CodeNotFound, "there is no organisational unit %q", identity)
+}
+
+// UnitsNamed returns the organisational units in a list of a request.
+func UnitsNamed(s *chat.State, list []string) (units []event.Principal, err error) {
+	for _, name := range list {
+		u, err := findUnit(s, name)
+		if err != nil {
+			return nil, err
+		}
+		units = append(units, event.UnitPrincipal(u.ID))
+	}
+	return units, nil
 }
 
 func setUnit(s *chat.State, to *event.UnitID, from *string) error {

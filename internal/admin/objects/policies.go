@@ -5,6 +5,7 @@ import (
 	"iter"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -86,6 +87,9 @@ type Policy struct {
 	Description          string       `json:"description"`
 	Granted              int          `json:"granted" doc:"users to whom it is granted"`
 	Revision             event.Offset `json:"revision" doc:"0: not set, the accounts' own settings apply"`
+
+	GrantedGroups []string `json:"granted_groups" doc:"names of the groups to which it is granted"`
+	GrantedUnits  []string `json:"granted_units" doc:"distinguished names of the units to which it is granted"`
 }
 
 // PolicyChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's default: not
@@ -109,7 +113,7 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 		Read: roles.PolicyRead, Create: roles.PolicyChange, Change: roles.PolicyChange, Remove: roles.PolicyChange,
 		Lists: "Policies, by scope", Makes: "Create a policy for a scope", Alters: "Change a policy; users who may no longer use persistent chat leave all rooms",
 		Drops:      "Remove a policy; the global one is reset",
-		ListParams: scopeParams, RmParams: []Param{{Name: "force", Kind: "boolean", Doc: "remove it even if it is granted to users"}},
+		ListParams: scopeParams, RmParams: []Param{{Name: "force", Kind: "boolean", Doc: "remove it even if it is granted"}},
 		Find: findPolicy,
 		List: func(_ context.Context, s *chat.State, q url.Values) ([]policy.Policy, error) {
 			return listScoped(q.Get("filter"), s.Policies().Policies(), policyOf(s), func(p policy.Policy) event.Scope { return p.Scope }), nil
@@ -118,15 +122,7 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 		ID:       func(p policy.Policy) string { return string(p.Scope) },
 		Name:     func(p policy.Policy) string { return string(p.Scope) },
 		Revision: func(p policy.Policy) event.Offset { return p.Revision },
-		Show: func(v View, p policy.Policy) Policy {
-			out := Policy{Identity: p.Scope, EnablePersistentChat: p.Info.Enabled, Description: p.Info.Description, Revision: p.Revision}
-			for g := range v.State.Policies().Grants() {
-				if g.Scope == p.Scope {
-					out.Granted++
-				}
-			}
-			return out
-		},
+		Show:     showPolicy,
 		Make: func(_ *chat.State, c *PolicyChange) (chat.Command, error) {
 			scope, err := newScope(c.Identity)
 			return &chat.SetPolicy{Scope: scope, Info: apply(c, event.PolicyInfo{}), Create: true}, err
@@ -139,6 +135,52 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 			return &chat.RemovePolicy{Scope: p.Scope, Force: q.Get("force") == "true"}, nil
 		},
 	}
+}
+
+func showPolicy(v View, p policy.Policy) Policy {
+	out := Policy{
+		Identity: p.Scope, EnablePersistentChat: p.Info.Enabled, Description: p.Info.Description, Revision: p.Revision,
+		GrantedGroups: []string{}, GrantedUnits: []string{},
+	}
+	for _, grantee := range v.State.Policies().Grantees(p.Scope) {
+		group, isGroup := grantee.Group()
+		unit, isUnit := grantee.Unit()
+		switch {
+		case isGroup:
+			out.GrantedGroups = append(out.GrantedGroups, v.State.Directory().Group(group).Info.Name)
+		case isUnit:
+			out.GrantedUnits = append(out.GrantedUnits, unitName(v.State, unit))
+		default:
+			out.Granted++
+		}
+	}
+	slices.Sort(out.GrantedGroups)
+	slices.Sort(out.GrantedUnits)
+	return out
+}
+
+// effectivePolicy returns the scope of the policy that applies to a user, and the reason for people.
+func effectivePolicy(s *chat.State, user event.Principal) (scope event.Scope, reason string) {
+	choice := s.Policies().Choose(user)
+	if choice.Policy == nil {
+		return "", "no policy applies, so the account decides"
+	}
+	group, isGroup := choice.Grantee.Group()
+	unit, isUnit := choice.Grantee.Unit()
+	switch {
+	case isGroup:
+		reason = "is granted to the group " + s.Directory().Group(group).Info.Name
+	case isUnit:
+		reason = "is granted to the unit " + unitName(s, unit)
+	case choice.Grantee == user:
+		reason = "is granted to the user"
+	default:
+		reason = "no policy is granted to the user, or to their groups or units"
+	}
+	if choice.Allows() {
+		return choice.Policy.Scope, "it allows chat, and " + reason
+	}
+	return choice.Policy.Scope, "it forbids chat, and " + reason
 }
 
 // policyOf returns a function that returns the policy of a scope. There is always a global one, which allows

@@ -55,6 +55,9 @@ type User struct {
 	InvitationQueued bool `json:"invitation_queued,omitempty" doc:"an invitation waits for the mail server"`
 
 	GuestUntil string `json:"guest_until,omitempty" doc:"it is a guest's account, whose access ends at this time"`
+
+	EffectivePolicy       event.Scope `json:"effective_policy" doc:"chat policy that applies to the user; empty: none"`
+	EffectivePolicyReason string      `json:"effective_policy_reason" doc:"for people: why that policy applies"`
 }
 
 // UserChange is the body of POST and PATCH. Missing fields stay as they are. A new account is enabled by default, and
@@ -180,6 +183,7 @@ func showUser(v View, u chat.User) User {
 	bound, _ := s.Binding(u.URI)
 	addresses, owners := past(s, u.URI)
 	_, isQueued := s.OwedInvitation(u.URI)
+	effective, reason := effectivePolicy(s, u.URI)
 	return User{User: u.URI, ID: s.People().ID(u.URI), FormerAddresses: addresses, EarlierOwners: owners,
 		OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
 		GroupsWaiting: s.WaitingChanges(u.URI).Any(),
@@ -188,6 +192,7 @@ func showUser(v View, u chat.User) User {
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
 		Title: u.Info.Title, Bot: s.IsBot(u.URI), BotAccount: u.Info.Bot,
+		EffectivePolicy: effective, EffectivePolicyReason: reason,
 		MailRefused:       s.MailRecord(u.URI).Refusal,
 		InvitationQueued:  isQueued,
 		GuestUntil:        guestUntil(&u.Info),

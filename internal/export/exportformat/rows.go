@@ -78,7 +78,7 @@ type (
 		Enabled     bool        `json:"enabled"`
 		Description string      `json:"description,omitempty"`
 	}
-	// Grant is a policy that is granted to a user.
+	// Grant is a policy that is granted to a user, a group or an organisational unit.
 	Grant struct {
 		Row   string          `json:"row"`
 		User  event.Principal `json:"user"`

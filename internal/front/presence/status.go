@@ -109,6 +109,20 @@ func AffectedBy(st *chat.State, e *event.Envelope) (person event.Principal, anyb
 		if apart.HasWalls(st) || st.HasGuests() { // somebody may have changed sides, or have left a guest's room
 			return "", true
 		}
+		if mayChangePolicies(st, e.Event) {
+			return "", true
+		}
 	}
 	return chat.MayEnd(e)
+}
+
+// mayChangePolicies reports whether a change of a group or unit may give its people another chat policy.
+func mayChangePolicies(st *chat.State, e event.Event) bool {
+	switch v := e.(type) {
+	case *event.GroupChanged:
+		return st.Policies().Covers(event.GroupPrincipal(v.Group))
+	case *event.GroupRemoved, *event.UnitChanged: // the state no longer says where it was
+		return st.Policies().HasGroupGrants()
+	}
+	return false
 }

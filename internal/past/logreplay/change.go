@@ -41,7 +41,7 @@ func AccessChange(before *chat.State, e *event.Envelope, only event.RoomID) Chan
 	case *event.UnitChanged:
 		return changeOf("", event.UnitPrincipal(v.Unit))
 	case *event.PolicyGranted:
-		return changeOf("", v.Users...)
+		return changeOf("", v.Grantees()...)
 	case *event.CrossingApproved:
 		return changeOf("", v.User)
 	case *event.CrossingEnded:

@@ -49,7 +49,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindSignedIn, event.KindSignedOut, event.KindSignInsRefused, event.KindAccountBound, event.KindAccountUnbound,
 	event.KindPasswordLinkIssued, event.KindFactorAdded, event.KindFactorRemoved, event.KindFactorUsed,
 	event.KindFactorRefused, event.KindFactorsReset, event.KindFactorRuleSet, event.KindEnrolmentLinkIssued,
-	event.KindSignInConfirmed, event.KindDevicePasswordIssued, event.KindDeviceRuleSet,
+	event.KindSignInConfirmed, event.KindDevicePasswordIssued, event.KindDeviceRuleSet, event.KindChatForbidden,
 	event.KindInvitationOwed, event.KindInvitationSettled, event.KindMailboxNoted,
 
 	event.KindFeedSet, event.KindFeedRemoved, event.KindFeedPaused, event.KindFeedResumed, event.KindFeedClaimed,

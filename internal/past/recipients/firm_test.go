@@ -211,7 +211,7 @@ func (f *firm) administer() {
 	account, _ := s.User(pick(f, f.people))
 	group := s.Directory().Group(pick(f, f.groups))
 	var c chat.Command
-	switch f.random.IntN(17) {
+	switch f.random.IntN(18) {
 	case 0, 1, 2:
 		c = &chat.ChangeGroup{ID: group.ID, Info: group.Info, Add: []event.Principal{f.principal()}}
 	case 3, 4:
@@ -251,6 +251,10 @@ func (f *firm) administer() {
 		id := pick(f, f.rooms)
 		f.try(administrator, &chat.RemoveRoom{ID: id})
 		f.createRoomWithID(id)
+	case 17:
+		f.try(administrator, &chat.SetPolicy{Scope: "user:off", Create: true})
+		groups := []event.Principal{event.GroupPrincipal(group.ID)}
+		c = &chat.GrantPolicy{GroupsAndUnits: groups, Scope: pick(f, []event.Scope{"user:off", "", ""})}
 	}
 	f.try(administrator, c)
 }

@@ -14,6 +14,15 @@ type GroupsClaim struct {
 	Missing bool            `wire:"5"` // the provider has left the claim out, which counts as no values
 }
 
+// FollowGroupsClaim applies a groups claim before a sign-in, because whether the user may sign in can depend on the
+// policies of the groups. Since format 0.7.
+type FollowGroupsClaim struct {
+	User    event.Principal `wire:"1"`
+	Issuer  string          `wire:"2"`
+	Subject string          `wire:"3"`
+	Groups  GroupsClaim     `wire:"4"`
+}
+
 // AcceptGroups applies the changes from the provider's groups claim that wait for an administrator.
 type AcceptGroups struct {
 	User event.Principal `wire:"1"`

@@ -3,8 +3,10 @@ package policy
 import (
 	"fmt"
 	"iter"
+	"slices"
 
 	"parley/log/event"
+	"parley/projections/chat/directory"
 	"parley/projections/internal/table"
 )
 
@@ -35,7 +37,7 @@ type Compliance struct {
 	Revision event.Offset         `wire:"3"`
 }
 
-// Grant is the policy that is granted to a user.
+// Grant is the policy that is granted to a user, a group or an organisational unit.
 //
 //wiregen:method code
 type Grant struct {
@@ -49,6 +51,10 @@ type Book struct {
 	configurations table.Keyed[event.Scope, Configuration]
 	compliance     table.Keyed[event.Scope, Compliance]
 	grants         table.Keyed[event.Principal, Grant]
+	groupGrants    table.Keyed[event.Principal, Grant] // to groups and units
+
+	dir      *directory.Directory
+	hasGrant []bool // by the number of a group or unit, up to the last one with a grant; never changed in place
 
 	// Derived by settle from the tables and the two names: what applies to the pool and to users without a grant.
 	domain, site string
@@ -56,8 +62,8 @@ type Book struct {
 	config       event.ConfigurationInfo
 }
 
-// Prefixes are the row prefixes of the four tables.
-type Prefixes struct{ Policy, Configuration, Compliance, Grant byte }
+// Prefixes are the row prefixes of the tables.
+type Prefixes struct{ Policy, Configuration, Compliance, Grant, GroupGrant byte }
 
 // NewBook returns an empty book.
 func NewBook(p Prefixes) Book {
@@ -67,13 +73,17 @@ func NewBook(p Prefixes) Book {
 		compliance:     table.NewKeyed(p.Compliance, 0, func(c *Compliance) event.Scope { return c.Scope }, (*Compliance).code),
 		grants:         table.NewHashed(p.Grant, len("sip:"), func(g *Grant) event.Principal { return g.User }, (*Grant).code),
 	}
+	b.groupGrants = table.NewKeyed(p.GroupGrant, 0, func(g *Grant) event.Principal { return g.User }, (*Grant).code)
 	b.settle()
 	return b
 }
 
 // Tables returns the tables by prefix.
 func (b *Book) Tables(p Prefixes) map[byte]table.Rows {
-	return map[byte]table.Rows{p.Policy: b.policies, p.Configuration: b.configurations, p.Compliance: b.compliance, p.Grant: b.grants}
+	return map[byte]table.Rows{
+		p.Policy: b.policies, p.Configuration: b.configurations, p.Compliance: b.compliance,
+		p.Grant: b.grants, p.GroupGrant: b.groupGrants,
+	}
 }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
@@ -83,13 +93,30 @@ func (b *Book) Copy() Book {
 	c.configurations = table.Copy(b.configurations)
 	c.compliance = table.Copy(b.compliance)
 	c.grants = table.Copy(b.grants)
+	c.groupGrants = table.Copy(b.groupGrants)
 	return c
 }
+
+// UseDirectory sets the directory that has the groups and units of the grants. A copy of the book needs the copy of the
+// directory.
+func (b *Book) UseDirectory(dir *directory.Directory) { b.dir = dir }
 
 // Place sets the pool's domain and site. Call it after loading, and when either changes.
 func (b *Book) Place(domain, site string) {
 	b.domain, b.site = domain, site
 	b.settle()
+	b.indexGroupGrants()
+}
+
+func (b *Book) indexGroupGrants() {
+	var hasGrant []bool
+	for g := range b.groupGrants.All() {
+		if ref, known := b.dir.Find(g.User); known {
+			hasGrant = append(hasGrant, make([]bool, max(0, int(ref)+1-len(hasGrant)))...)
+			hasGrant[ref] = true
+		}
+	}
+	b.hasGrant = hasGrant
 }
 
 func (b *Book) settle() {
@@ -118,14 +145,36 @@ func (b *Book) Enabled(user event.Principal) (enabled, decided bool) {
 }
 
 // For returns the policy that applies to a user, or nil.
-func (b *Book) For(user event.Principal) *Policy {
-	if b.grants.Len() > 0 {
-		if g := b.grants.Get(user); g != nil {
-			return b.policies.Get(g.Scope) // it exists, because removing a policy removes its grants
-		}
-	}
-	return b.policy
+func (b *Book) For(user event.Principal) *Policy { return b.Choose(user).Policy }
+
+// Choose returns the policy that applies to a user, and why.
+func (b *Book) Choose(user event.Principal) Choice {
+	now := b.view()
+	return now.choose(user, now.containing(user))
 }
+
+// ChooseIn is Choose for a user who is in some groups and units. These count only if HasGroupGrants.
+func (b *Book) ChooseIn(user event.Principal, in []directory.Ref) Choice {
+	if b.grants.Len() == 0 && !b.HasGroupGrants() { // as in most pools, and each check of rights asks
+		return Choice{Policy: b.policy}
+	}
+	now := b.view()
+	return now.choose(user, in)
+}
+
+// HasGroupGrants reports whether a policy is granted to any group or unit.
+func (b *Book) HasGroupGrants() bool { return len(b.hasGrant) > 0 }
+
+// Covers reports whether a policy is granted to a group or unit, or to one that it is nested in.
+func (b *Book) Covers(p event.Principal) bool {
+	if !b.HasGroupGrants() {
+		return false
+	}
+	ref, known := b.dir.Find(p)
+	return known && slices.ContainsFunc(b.dir.Above(ref), b.isGrantee)
+}
+
+func (b *Book) isGrantee(ref directory.Ref) bool { return int(ref) < len(b.hasGrant) && b.hasGrant[ref] }
 
 // Limits returns the configuration that applies to the pool.
 func (b *Book) Limits() event.ConfigurationInfo { return b.config }
@@ -163,26 +212,60 @@ func (b *Book) Compliance(s event.Scope) (Compliance, bool) {
 // Compliances returns the compliance configurations that were set, by scope.
 func (b *Book) Compliances() iter.Seq[Compliance] { return b.compliance.All() }
 
-// Granted returns the scope of the policy that is granted to a user, "" if none is.
-func (b *Book) Granted(user event.Principal) event.Scope {
-	if g := b.grants.Get(user); g != nil {
+// Granted returns the scope of the policy that is granted to a user, a group or a unit itself, "" if none is.
+func (b *Book) Granted(p event.Principal) event.Scope {
+	if g := b.tableOf(p).Get(p); g != nil {
 		return g.Scope
 	}
 	return ""
 }
 
-// Grants returns all grants, by user.
+func (b *Book) tableOf(grantee event.Principal) table.Keyed[event.Principal, Grant] {
+	if directory.IsCollective(grantee) {
+		return b.groupGrants
+	}
+	return b.grants
+}
+
+// Grants returns the grants to users, by user.
 func (b *Book) Grants() iter.Seq[Grant] { return b.grants.All() }
 
-// GrantedTo returns a user to whom the policy of a scope is granted, if there is one.
-func (b *Book) GrantedTo(s event.Scope) (user event.Principal, found bool) {
-	b.grants.Scan(func(g *Grant) bool {
-		if g.Scope == s {
-			user, found = g.User, true
+// GroupGrants returns the grants to groups and units, by principal.
+func (b *Book) GroupGrants() iter.Seq[Grant] { return b.groupGrants.All() }
+
+// Grantees returns the users, and then the groups and units, to which the policy of a scope is granted.
+func (b *Book) Grantees(s event.Scope) (grantees []event.Principal) {
+	for _, grants := range []iter.Seq[Grant]{b.Grants(), b.GroupGrants()} {
+		for g := range grants {
+			if g.Scope == s {
+				grantees = append(grantees, g.User)
+			}
 		}
-		return !found
-	})
-	return user, found
+	}
+	return grantees
+}
+
+// GrantedTo returns a user, group or unit to which the policy of a scope is granted, if there is one.
+func (b *Book) GrantedTo(s event.Scope) (user event.Principal, found bool) {
+	for _, grantee := range b.Grantees(s) {
+		return grantee, true
+	}
+	return "", false
+}
+
+// grant replaces the grants of users, groups and units. An empty scope removes them.
+func (b *Book) grant(save table.Saver, grantees []event.Principal, scope event.Scope) {
+	for _, p := range grantees {
+		switch {
+		case scope == "":
+			b.tableOf(p).Remove(save, p)
+		case b.Granted(p) != scope:
+			b.tableOf(p).Put(save, &Grant{User: p, Scope: scope})
+		}
+	}
+	if slices.ContainsFunc(grantees, directory.IsCollective) {
+		b.indexGroupGrants()
+	}
 }
 
 // Fold applies an event of policies and configurations; known is false for other events. An error means that the event
@@ -195,29 +278,18 @@ func (b *Book) Fold(ev event.Event, at event.Offset, save table.Saver) (known bo
 		if b.policies.Get(v.Scope) == nil {
 			return true, fmt.Errorf("there is no policy of scope %q", v.Scope)
 		}
-		var held []event.Principal
-		b.grants.Scan(func(g *Grant) bool {
-			if g.Scope == v.Scope {
-				held = append(held, g.User)
-			}
-			return true
-		})
-		for _, u := range held {
-			b.grants.Remove(save, u)
-		}
+		b.grant(save, b.Grantees(v.Scope), "")
 		b.policies.Remove(save, v.Scope)
 	case *event.PolicyGranted:
 		if v.Scope != "" && b.policies.Get(v.Scope) == nil {
 			return true, fmt.Errorf("there is no policy of scope %q", v.Scope)
 		}
-		for _, u := range v.Users {
-			switch {
-			case v.Scope == "":
-				b.grants.Remove(save, u)
-			case b.Granted(u) != v.Scope:
-				b.grants.Put(save, &Grant{User: u, Scope: v.Scope})
+		for _, p := range v.GroupsAndUnits {
+			if !directory.IsCollective(p) || !b.dir.Exists(p) {
+				return true, fmt.Errorf("there is no group or unit %s", p)
 			}
 		}
+		b.grant(save, v.Grantees(), v.Scope)
 		return true, nil
 	case *event.ConfigurationSet:
 		b.configurations.Put(save, &Configuration{Scope: v.Scope, Info: v.Info, Revision: at})

@@ -72,7 +72,7 @@ func TestRanges(t *testing.T) {
 // After predicts what the book returns after the event is folded.
 func TestAfterIsWhatFoldMakes(t *testing.T) {
 	users := []event.Principal{"sip:a@x", "sip:b@x", "sip:c@x"}
-	b := NewBook(Prefixes{1, 2, 3, 4})
+	b := NewBook(Prefixes{1, 2, 3, 4, 5})
 	b.Place("x", "london")
 	for n, ev := range []event.Event{
 		&event.PolicySet{Scope: User("t"), Info: event.PolicyInfo{Enabled: true}},
@@ -113,7 +113,7 @@ func TestAfterIsWhatFoldMakes(t *testing.T) {
 
 // A book and its copy are independent.
 func TestBooksAreIndependent(t *testing.T) {
-	b := NewBook(Prefixes{1, 2, 3, 4})
+	b := NewBook(Prefixes{1, 2, 3, 4, 5})
 	c := b.Copy()
 	fold := func(b *Book, ev event.Event) {
 		t.Helper()

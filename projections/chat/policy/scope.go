@@ -3,9 +3,10 @@
 // site, or everything (global). Only the policy or configuration with the most specific scope counts, and its values
 // are not mixed with values from other scopes:
 //
-//   - The policy of a user is the first of the following that exists: the policy granted to the user, the pool's
-//     policy, the site's policy, the global policy. If there is none, the user may chat. In every case the user's
-//     account must also be enabled.
+//   - The policy of a user is the first of the following that exists: the policy granted to the user, one granted to
+//     a group or unit that contains the user, the pool's policy, the site's policy, the global policy. Among those of
+//     groups and units, one that forbids chat comes first. If there is none, the user may chat. In every case the
+//     user's account must also be enabled.
 //   - The configuration of a pool is the first of the following that exists: the pool's own configuration, the site's
 //     configuration, the global configuration. If there is none, the defaults of Microsoft's server apply.
 package policy

@@ -1,6 +1,7 @@
 // Groups and organisational units.
 
 import { banner, count, link, number } from "./parts.js";
+import { policyName } from "./policies.js";
 import { resource, whoList } from "./resource.js";
 
 /** @type {import("./described.js").Hints} */
@@ -19,6 +20,11 @@ const everybodyIn = (principal, n) => link(count(n, "person"), ["users"], { memb
 function sideNotice({ walls }) {
   const risk = "Taking somebody out can open the other side’s rooms to them.";
   return walls && banner("warn", `Information barrier ${walls}. ${risk}`);
+}
+
+/** @param {{policy?: string}} place */
+function policyNotice({ policy }) {
+  return policy && banner("", `The chat policy ${policyName(policy)} is granted to it.`);
 }
 
 /** @param {{directory?: string}} group */
@@ -51,10 +57,11 @@ export const groups = resource(
       email: { label: "E-mail", more: true },
       unit: { suggest: "units", more: true },
     },
-    labels: { group: null, users: null, walls: null, member_of: "In the groups" },
+    labels: { group: null, users: null, walls: null, policy: null, member_of: "In the groups" },
     summary: (g) => everybodyIn(g.name, g.users),
     notices: (g) => [
       sideNotice(g),
+      policyNotice(g),
       directoryNotice(g),
       g.claim_value &&
         !g.directory &&
@@ -82,8 +89,8 @@ export const units = resource(
       ...named,
       parent: { label: "In the unit", suggest: "units", help: "Empty: at the top. A change moves everything in it." },
     },
-    labels: { unit: null, users: null, walls: null },
-    notices: (u) => [sideNotice(u)],
+    labels: { unit: null, users: null, walls: null, policy: null },
+    notices: (u) => [sideNotice(u), policyNotice(u)],
     summary: (u) => everybodyIn(u.distinguished_name, u.users),
     removal: () => "The unit goes for good.",
   },

@@ -1,7 +1,7 @@
 // Policies, add-ins and the limits of the pool.
 
 import { el } from "../client/base/dom.js";
-import { action, badge, card, count, link, number, paged, person, plain } from "./parts.js";
+import { action, badge, card, count, link, number, paged, person, plain, table } from "./parts.js";
 import { change } from "./preview.js";
 import { may, some } from "./request.js";
 import { ask, finish, resource } from "./resource.js";
@@ -26,16 +26,60 @@ const effect = (p) =>
       ? badge("Allows chat", "good")
       : badge("Forbids chat", "bad");
 
+/** @param {any} p @returns {string} to how many it is granted */
+const grantees = (p) =>
+  [
+    count(p.granted, "person"),
+    p.granted_groups?.length > 0 && count(p.granted_groups.length, "group"),
+    p.granted_units?.length > 0 && count(p.granted_units.length, "unit"),
+  ]
+    .filter(Boolean)
+    .join(", ");
+
+/** @param {{users?: string[], groups?: string[], units?: string[]}} to @param {string | null} policy */
+const grant = (to, policy) =>
+  change({
+    method: "POST",
+    path: "/policies/grant",
+    body: { ...to, policy },
+    title: "Change their policy?",
+    verb: "Change anyway",
+  });
+
+/** @param {any} p */
+function grantedGroupsAndUnits(p) {
+  const rows = ["groups", "units"].flatMap((kind) =>
+    (p["granted_" + kind] ?? []).map((/** @type {string} */ name) => ({ kind, name })),
+  );
+  const add = () =>
+    ask(
+      "Grant " + policyName(p.identity),
+      {
+        fields: [
+          { name: "groups", label: "Groups", kind: "list", suggest: "groups" },
+          { name: "units", label: "Units", kind: "list", suggest: "units" },
+        ],
+        submit: "Grant",
+        run: ({ groups, units }) => grant({ groups, units }, p.identity),
+      },
+      "Granted.",
+    );
+  const revoke = (/** @type {any} */ row) =>
+    action("Revoke", async () => finish(await grant({ [row.kind]: [row.name] }, null), "Revoked."));
+  const columns = [
+    { title: "Name", cell: (/** @type {any} */ row) => link(row.name, [row.kind, row.name]) },
+    { title: "Kind", cell: (/** @type {any} */ row) => (row.kind === "groups" ? "Group" : "Unit") },
+    ...(may("policy.grant") ? [{ title: "", cell: revoke }] : []),
+  ];
+  return card(
+    "Groups and units",
+    table("Groups and units", columns, rows, "None yet."),
+    may("policy.grant") && el("div", {}, action("Grant to groups or units", add)),
+  );
+}
+
 /** @param {any} p @param {AbortSignal} signal */
 function granted(p, signal) {
-  const grant = (/** @type {string[]} */ users, /** @type {string | null} */ policy) =>
-    change({
-      method: "POST",
-      path: "/policies/grant",
-      body: { users, policy },
-      title: "Change their policy?",
-      verb: "Change anyway",
-    });
   const add = () =>
     ask(
       "Grant " + policyName(p.identity),
@@ -51,12 +95,12 @@ function granted(p, signal) {
           },
         ],
         submit: "Grant",
-        run: ({ users }) => grant(users, p.identity),
+        run: ({ users }) => grant({ users }, p.identity),
       },
       "Granted.",
     );
   const revoke = (/** @type {any} */ u) =>
-    action("Revoke", async () => finish(await grant([u.user], null), "Revoked."));
+    action("Revoke", async () => finish(await grant({ users: [u.user] }, null), "Revoked."));
   const columns = [
     { title: "Name", cell: (/** @type {any} */ u) => person(u.user, u.display_name) },
     { title: "Address", cell: (/** @type {any} */ u) => plain(u.user) },
@@ -82,21 +126,23 @@ export const policies = resource(
   {
     route: "/policies/{scope}",
     noun: "policy",
-    hint: "Who may chat at all. A person’s own policy counts first, then that of the pool, of the site, and the global one.",
+    hint:
+      "Who may chat at all. A person’s own policy counts first. Then come those of their groups and units, of which " +
+      "one that forbids chat wins, then that of the pool, of the site, and the global one.",
     id: (p) => p.identity,
     name: (p) => policyName(p.identity),
     columns: [
       { title: "Effect", cell: effect },
       {
         title: "Applies to",
-        cell: (p) => (forUsers(p) ? count(p.granted, "person") : "Everybody without a nearer policy"),
+        cell: (p) => (forUsers(p) ? grantees(p) : "Everybody without a nearer policy"),
       },
       { title: "Description", cell: (p) => p.description },
     ],
     fresh: {
       identity: {
         label: "Name",
-        help: "You grant the policy to people afterwards. For a whole site or pool: site:NAME or pool:DOMAIN.",
+        help: "You grant it to people, groups or units afterwards. For a whole pool: site:NAME or pool:DOMAIN.",
         required: true,
       },
       ...rule,
@@ -109,14 +155,11 @@ export const policies = resource(
     warning: ({ enable_persistent_chat: allows = true }, p) =>
       p.revision === 0 &&
       `This policy is not set so far. Saving sets it, and it then ${allows ? "allows" : "forbids"} chat.`,
-    labels: { identity: null, granted: null },
+    labels: { identity: null, granted: null, granted_groups: null, granted_units: null },
     summary: effect,
-    cards: (p, signal) => [forUsers(p) && granted(p, signal)],
+    cards: (p, signal) => [forUsers(p) && granted(p, signal), forUsers(p) && grantedGroupsAndUnits(p)],
     force: { force: true },
-    removal: (p) =>
-      forUsers(p)
-        ? `It is granted to ${count(p.granted, "person")}. The policy of the pool then applies to them.`
-        : "The next wider policy then applies.",
+    removal: (p) => (forUsers(p) ? `It is granted to ${grantees(p)}. ` : "") + "The next wider policy then applies.",
   },
 );
 

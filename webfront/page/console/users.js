@@ -249,7 +249,7 @@ async function grant(u) {
     `${policyName(p.identity)} (${p.enable_persistent_chat ? "allows" : "forbids"} chat)`,
   ]);
   /** @type {import("./fields.js").Field} */
-  const field = { name: "policy", kind: "choice", choices: [["", "None: that of the pool applies"], ...own] };
+  const field = { name: "policy", kind: "choice", choices: [["", "None of their own"], ...own] };
   const run = (/** @type {any} */ { policy = null }) =>
     change({
       method: "POST",
@@ -261,6 +261,13 @@ async function grant(u) {
   await ask("Policy of " + nameOf(u), { fields: [field], values: u, submit: "Save", run }, "Saved.");
 }
 
+/** @param {any} u @returns the policy that applies to a person, and why */
+function appliedPolicy(u) {
+  const scope = u.effective_policy ?? u.policy; // a node before version 0.7 says only what is granted
+  const reason = u.effective_policy_reason && ": " + u.effective_policy_reason;
+  return scope ? el("span", {}, link(policyName(scope), ["policies", scope]), reason) : "None";
+}
+
 /** @param {any} u @param {AbortSignal} signal */
 async function rights(u, signal) {
   const admins = may("admin.read") ? await get("/admins", {}, signal) : null;
@@ -269,7 +276,7 @@ async function rights(u, signal) {
     "div",
     { class: "stack" },
     facts([
-      ["Policy", u.policy ? link(policyName(u.policy), ["policies", u.policy]) : "None of their own"],
+      ["Policy", appliedPolicy(u)],
       ["Roles", admins && (roleNames(has) || "None")],
       [
         "Rooms",
@@ -375,6 +382,8 @@ const accounts = resource(
       user: null,
       may_chat: null,
       policy: null,
+      effective_policy: null,
+      effective_policy_reason: null,
       password_set: null,
       member_of: null,
       oidc_issuer: null,

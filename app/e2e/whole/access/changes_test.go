@@ -84,6 +84,13 @@ func accessChanges() []change {
 		undo: requests(`POST /policies/grant {"users":["{user}"],"policy":null}`),
 		user: lockedOut, auditor: signedOut,
 	}, {
+		name: "policy of a group",
+		prepare: requests(`PATCH /groups/{group} {"members":{"remove":["{user}"]}}`,
+			`POST /policies/grant {"groups":["{group}"],"policy":"off"}`),
+		do:   requests(`PATCH /groups/{group} {"members":{"add":["{user}"]}}`),
+		undo: requests(`POST /policies/grant {"groups":["{group}"],"policy":null}`),
+		user: lockedOut, auditor: signedOut,
+	}, {
 		name: "account removed",
 		do:   requests(`DELETE /users/{user}`),
 		undo: requests(createUser, makeAuditor, `PATCH /categories/{category} {"allowed_members":{"add":["{user}"]}}`,

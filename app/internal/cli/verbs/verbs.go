@@ -120,6 +120,8 @@ type Verb struct {
 	ArgElse string // object that a missing One means; empty: the argument is required
 	ArgFind string // the ways to name an object, for the help
 
+	ArgOr []string // options with which a Several argument may be left out
+
 	Short string
 	Long  string // long help
 
@@ -172,6 +174,8 @@ func (v *Verb) Use() string {
 		return v.Name()
 	case v.Arg == OneOrAll || v.ArgElse != "":
 		return v.Name() + " [" + v.ArgWord + "]"
+	case len(v.ArgOr) > 0:
+		return v.Name() + " [" + v.ArgWord + "...]"
 	case v.Arg == Several:
 		return v.Name() + " " + v.ArgWord + "..."
 	}

@@ -34,7 +34,7 @@ func accessOf(it *item, s *chat.State) access {
 // A group can both deny and give: who joins a denied group also gets the rooms of that group. So whether such a
 // change only takes access away is decided by the rights that result from it.
 func (h *holdback) restrainGainers() (found bool) {
-	limiting := deniedByCategories(h.before)
+	limiting := denials(h.before)
 	maps.Copy(limiting, sides(h.before))
 	for _, it := range h.accounts {
 		if !it.held.partly || max(it.held.restraint, h.floor) >= leaveOnly {

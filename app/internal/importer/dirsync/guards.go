@@ -56,6 +56,7 @@ func (c *comparison) findQuestions() {
 	c.askOfAge()
 	c.askOfHomeForests()
 	c.askOfDisabled()
+	c.askOfForbidden()
 	c.askOfEmptied()
 	c.askOfRenamed()
 	c.askOfDenied()
@@ -113,10 +114,10 @@ func (c *comparison) hashRemovals() {
 	}
 }
 
-// askOfDenied notices people who get out of what a category denies. That includes the disabled people who cannot be
-// kept there: when they are enabled again, nothing shows that they were denied.
+// askOfDenied notices people who get out of one of the denials. That includes the disabled people who cannot be kept
+// there: when they are enabled again, nothing shows that they were denied.
 func (c *comparison) askOfDenied() {
-	denied, after := deniedByCategories(c.before), c.after.Directory()
+	denied, after := denials(c.before), c.after.Directory()
 	for _, p := range slices.Sorted(maps.Keys(denied)) {
 		var out []*item
 		for u := range c.dir.UsersIn(p) {
@@ -136,7 +137,7 @@ func (c *comparison) askOfDenied() {
 		if it := c.inPool[p]; it != nil {
 			what = it.String()
 		}
-		text := fmt.Sprintf("category %q denies %s, and these would no longer be in it", denied[p], what)
+		text := fmt.Sprintf("%s %s, and these would no longer be in it", denied[p], what)
 		c.ask("denied "+string(p), text, listed(out), func() {
 			for _, it := range out {
 				c.holdPathsTo(it, p)
@@ -148,7 +149,7 @@ func (c *comparison) askOfDenied() {
 // keepInDeniedUnits leaves disabled people where a category denies them. To ask at once would stop a run for every leaver, so the question
 // comes when they are enabled again.
 func (c *comparison) keepInDeniedUnits() {
-	for p := range deniedByCategories(c.before) {
+	for p := range denials(c.before) {
 		if _, isUnit := p.Unit(); !isUnit {
 			continue
 		}
@@ -173,7 +174,7 @@ func (c *comparison) staysIn(unit *item, outer event.Principal) bool {
 
 // keepInDeniedGroups is the same for groups.
 func (c *comparison) keepInDeniedGroups() {
-	denied, stays := deniedByCategories(c.before), map[*item]bool{} // denied after the run too
+	denied, stays := denials(c.before), map[*item]bool{} // denied after the run too
 	for _, g := range c.groups {
 		stays[g] = g.entry != nil && (denied[g.was] != "" || slices.ContainsFunc(g.want, func(in *item) bool { return stays[in] }) ||
 			slices.ContainsFunc(c.groupsOf(g), func(in *item) bool { return !in.own && in.denied }))

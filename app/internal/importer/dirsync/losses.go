@@ -7,7 +7,9 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/policy"
 )
 
 // Pending is a mass disabling that waits for a confirmation.
@@ -41,6 +43,41 @@ func (c *comparison) askOfDisabled() {
 	}
 	slices.Sort(c.stillPending.Waiting)
 	c.ask("disabled", text, listed(off), func() { c.holdDisabling(off, empty) })
+}
+
+// askOfForbidden notices a sync after which the policies of groups and units forbid chat to many more accounts. Their
+// tokens would end for good, as if they were disabled.
+func (c *comparison) askOfForbidden() {
+	if !c.before.Policies().HasGroupGrants() {
+		return
+	}
+	var forbidden []*item
+	chatting := 0
+	for _, it := range c.accounts {
+		if it.was == "" || !c.before.Enabled(it.was) {
+			continue
+		}
+		chatting++
+		if it.staysEnabled() && !c.after.Policies().Choose(it.now.Address).Allows() {
+			forbidden = append(forbidden, it)
+		}
+	}
+	if !tooManyAccountsOf(len(forbidden), chatting) {
+		return
+	}
+	text := fmt.Sprintf("with their new groups or units, a policy would forbid chat to %d accounts", len(forbidden))
+	c.ask("forbidden", text, listed(forbidden), func() {
+		for _, it := range forbidden {
+			// What allowed chat before, and what forbids it afterwards.
+			for _, choice := range []policy.Choice{
+				c.before.Policies().Choose(it.was), c.after.Policies().Choose(it.now.Address),
+			} {
+				if directory.IsCollective(choice.Grantee) {
+					c.holdPathsTo(it, choice.Grantee)
+				}
+			}
+		}
+	})
 }
 
 // likelyCause returns what to check before these accounts are disabled, as the end of the question, or "". A server

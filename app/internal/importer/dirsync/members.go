@@ -2,6 +2,7 @@ package dirsync
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"parley/internal/admin/dirimport"
@@ -154,14 +155,20 @@ func (c *comparison) fromAbroad(g *item, name string) *item {
 	return nil
 }
 
-// deniedByCategories returns the groups, units and domains that categories deny, each with the name of one such category.
-func deniedByCategories(s *chat.State) map[event.Principal]string {
+// denials returns the groups, units and domains that a category denies, or whose policy forbids chat. Each has one
+// cause, in words that go before its name.
+func denials(s *chat.State) map[event.Principal]string {
 	out := map[event.Principal]string{}
 	for cat := range s.Categories() {
 		for _, p := range cat.Info.Denied {
 			if directory.IsCollective(p) && p != event.Everyone {
-				out[p] = cat.Info.Name
+				out[p] = fmt.Sprintf("category %q denies", cat.Info.Name)
 			}
+		}
+	}
+	for grant := range s.Policies().GroupGrants() {
+		if granted, _ := s.Policies().Policy(grant.Scope); !granted.Info.Enabled {
+			out[grant.User] = fmt.Sprintf("policy %q forbids chat to", grant.Scope)
 		}
 	}
 	return out

@@ -27,9 +27,9 @@ func (l limitingGroups) has(o *dirimport.Object) bool {
 	return o != nil
 }
 
-// deniedAndSides returns what categories deny, and the sides of barriers.
+// deniedAndSides returns the denials, and the sides of barriers.
 func deniedAndSides(s *chat.State) map[event.Principal]string {
-	limiting := deniedByCategories(s)
+	limiting := denials(s)
 	maps.Copy(limiting, sides(s))
 	return limiting
 }

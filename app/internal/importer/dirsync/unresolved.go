@@ -95,8 +95,8 @@ func Unresolved(s *chat.State, groups []IncompleteGroup) (out []adminapi.OddEntr
 		return nil
 	}
 	uses := map[event.Principal]string{}
-	for p, category := range deniedByCategories(s) {
-		uses[p] = fmt.Sprintf("category %q denies it", category)
+	for p, cause := range denials(s) {
+		uses[p] = cause + " it"
 	}
 	for p, wall := range sides(s) {
 		uses[p] = fmt.Sprintf("it is on a side of the information barrier %q", wall)

@@ -2,6 +2,7 @@ package wall
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -56,6 +57,8 @@ type directory struct {
 	domain, site string
 	policies     map[event.Scope]bool // whether they allow chat
 
+	grants map[event.Principal]event.Scope // of policies to groups and units
+
 	touched set[*account] // whose place or state may have changed; nil: nobody asks
 }
 
@@ -73,7 +76,8 @@ type name struct {
 
 func newDirectory() directory {
 	return directory{accounts: map[event.Principal]*account{}, parents: map[event.Principal][]event.Principal{}, children: index[event.Principal]{},
-		names: map[event.Principal]name{}, byID: map[event.UserID]*account{}, earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{}}
+		names: map[event.Principal]name{}, byID: map[event.UserID]*account{}, earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{},
+		grants: map[event.Principal]event.Scope{}}
 }
 
 // fold follows the events of accounts, groups, units and policies. label is the offset of the event if its label was read.
@@ -141,6 +145,7 @@ func (d *directory) foldPolicy(e event.Event) {
 				a.policy = ""
 			}
 		}
+		maps.DeleteFunc(d.grants, func(_ event.Principal, scope event.Scope) bool { return scope == v.Scope })
 		d.touch(event.Everyone)
 	case *event.PolicyGranted:
 		for _, p := range v.Users {
@@ -148,6 +153,13 @@ func (d *directory) foldPolicy(e event.Event) {
 				a.policy = v.Scope
 				d.touch(p)
 			}
+		}
+		for _, p := range v.GroupsAndUnits {
+			d.grants[p] = v.Scope
+			if v.Scope == "" {
+				delete(d.grants, p)
+			}
+			d.touch(p)
 		}
 	}
 }
@@ -261,12 +273,33 @@ func (d *directory) chats(a *account) bool {
 	if !a.enabled || a.off != 0 || a.address.Parked() {
 		return false
 	}
-	for _, scope := range []event.Scope{a.policy, event.Scope("pool:" + d.domain), event.Scope("site:" + d.site), "global"} {
+	if allows, ok := d.policies[a.policy]; ok {
+		return allows
+	}
+	if allows, ok := d.allowedByGroups(a); ok {
+		return allows
+	}
+	for _, scope := range []event.Scope{event.Scope("pool:" + d.domain), event.Scope("site:" + d.site), "global"} {
 		if allows, ok := d.policies[scope]; ok {
 			return allows
 		}
 	}
 	return true
+}
+
+// allowedByGroups reports whether all policies of an account's groups and units allow chat, and whether there are any.
+func (d *directory) allowedByGroups(a *account) (allows, granted bool) {
+	if len(d.grants) == 0 {
+		return false, false
+	}
+	for p := range d.above(a) {
+		if scope, ok := d.grants[p]; ok && !d.policies[scope] {
+			return false, true
+		} else if ok {
+			granted = true
+		}
+	}
+	return granted, granted
 }
 
 func (d *directory) owned(address event.Principal, o owner) {

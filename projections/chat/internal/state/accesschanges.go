@@ -29,7 +29,7 @@ func (s *State) beforeAccessChange(e *event.Envelope) (before accessBefore) {
 	case *event.UserRenamed:
 		return s.watchAccount(v.User, v.To, v.Info.Unit)
 	case *event.PolicyGranted:
-		return s.watch(v.Users, nil)
+		return s.watch(v.Grantees(), nil)
 	case *event.GroupChanged:
 		return s.watchMove(slices.Concat(v.Added, v.Removed), event.GroupPrincipal(v.Group))
 	case *event.GroupRemoved:
@@ -76,13 +76,7 @@ func (s *State) watchMove(moved []event.Principal, places ...event.Principal) ac
 }
 
 func (s *State) watch(moved, collectives []event.Principal) accessBefore {
-	var users []event.Principal
-	for _, p := range moved {
-		for u := range s.Dir.UsersIn(p) {
-			users = append(users, u.URI)
-		}
-	}
-	before := accessBefore{users: Sorted(users), collectives: collectives}
+	before := accessBefore{users: s.AccountsIn(moved), collectives: collectives}
 	for _, user := range before.users {
 		before.facts = s.accountFacts(before.facts, user, collectives)
 	}
@@ -114,9 +108,11 @@ func (s *State) decisiveAbove(places []event.Principal) []event.Principal {
 	return slices.DeleteFunc(Sorted(all), func(p event.Principal) bool { return !s.decidesAccess(p) })
 }
 
-// decidesAccess reports whether a collective is a side of a barrier, or a room or a category has ever named it.
+// decidesAccess reports whether a collective is a side of a barrier or has a policy, or a room or a category has ever
+// named it.
 func (s *State) decidesAccess(p event.Principal) bool {
-	named := s.accessHistories.has(string(p)) || len(s.WallsNaming(p)) > 0 || s.Grants.hasAny(p)
+	named := s.accessHistories.has(string(p)) || len(s.WallsNaming(p)) > 0 || s.Grants.hasAny(p) ||
+		s.Book.Granted(p) != ""
 	if ref, known := s.Dir.Find(p); known && !named {
 		s.CategoryTable.Scan(func(c *CategoryRow) bool {
 			named = c.Allowed.lists(ref) || c.Denied.lists(ref)

@@ -195,6 +195,17 @@ func (s *State) Spans(text string, by event.Principal, at event.Offset) []spans.
 // Users returns all accounts, by URI.
 func (s *State) Users() iter.Seq[User] { return s.Dir.Users() }
 
+// AccountsIn returns the accounts in some principals, ascending.
+func (s *State) AccountsIn(principals []event.Principal) []event.Principal {
+	var accounts []event.Principal
+	for _, p := range principals {
+		for u := range s.Dir.UsersIn(p) {
+			accounts = append(accounts, u.URI)
+		}
+	}
+	return Sorted(accounts)
+}
+
 // Directory returns the accounts, groups and units, to be read only.
 func (s *State) Directory() *directory.Directory { return s.Dir }
 

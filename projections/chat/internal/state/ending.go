@@ -41,7 +41,9 @@ func (s *State) EndedBy(ev event.Event, erased bool) []event.Principal {
 			return []event.Principal{v.User}
 		}
 	case *event.PolicyGranted:
-		return s.forbiddenBy(ev, v.Users)
+		return s.forbiddenBy(ev, s.AccountsIn(v.Grantees()))
+	case *event.ChatForbidden:
+		return v.Users
 	case *event.PolicySet:
 		if !v.Info.Enabled {
 			return s.forbiddenBy(ev, s.usersUnder(v.Scope))
@@ -56,16 +58,11 @@ func (s *State) EndedBy(ev event.Event, erased bool) []event.Principal {
 
 // usersUnder returns the users to whom the policy of a scope can apply.
 func (s *State) usersUnder(scope event.Scope) (users []event.Principal) {
-	if !policy.IsUser(scope) {
-		for u := range s.Users() {
-			users = append(users, u.URI)
-		}
-		return users
+	if policy.IsUser(scope) {
+		return s.AccountsIn(s.Book.Grantees(scope))
 	}
-	for g := range s.Book.Grants() {
-		if g.Scope == scope {
-			users = append(users, g.User)
-		}
+	for u := range s.Users() {
+		users = append(users, u.URI)
 	}
 	return users
 }

@@ -170,6 +170,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.foldWall(e, save)
 	case *event.CrossingAsked, *event.CrossingApproved, *event.CrossingEnded:
 		return s.foldCrossing(e, save)
+	case *event.ChatForbidden: // see foldEnding
+		return nil
 	case *event.TimeSkipped, *event.ClockCorrected: // see foldClock
 		return nil
 	case *event.GroupsClaimed, *event.GroupsAccepted, *event.GroupsClaimSeen: // see foldClaimNotes

@@ -89,10 +89,13 @@ func (s *State) RoleOf(r *Room, u *User) event.Role {
 
 // RightsBy returns the rights under the memberships that dir has, without walls.
 func (s *State) RightsBy(dir membership, r *Room, u *User) Rights {
-	if u == nil || !s.IsEnabled(u) {
+	if u == nil {
 		return Rights{}
 	}
 	in := dir.Reach(u, nil)
+	if !s.isEnabledIn(u, in) {
+		return Rights{}
+	}
 	return RightsIn(r.access.Gate, s.CategoryTable.Get(r.Info.Category), u, in, s.Role(r.ID, u.URI)|r.access.Shared.Role(in))
 }
 
@@ -199,10 +202,15 @@ func (s *State) Enabled(p event.Principal) bool {
 	return u != nil && s.IsEnabled(u)
 }
 
+// IsEnabled is Enabled for an account of this state.
 func (s *State) IsEnabled(u *User) bool {
-	if !u.Info.Active() || u.URI.Parked() {
-		return false
+	if !s.Book.HasGroupGrants() {
+		return s.isEnabledIn(u, nil)
 	}
-	on, decided := s.Book.Enabled(u.URI)
-	return on || !decided
+	var buf [ReachHint]directory.Ref
+	return s.isEnabledIn(u, s.Dir.Reach(u, buf[:0]))
+}
+
+func (s *State) isEnabledIn(u *User, in []directory.Ref) bool {
+	return u.Info.Active() && !u.URI.Parked() && s.Book.ChooseIn(u.URI, in).Allows()
 }

@@ -50,9 +50,9 @@ func (s *State) Source(name string) (Source, bool) { return s.SourceTable.Value(
 // Sources returns the directories, by name.
 func (s *State) Sources() iter.Seq[Source] { return s.SourceTable.All() }
 
-// Named reports whether a group or unit has a role in a room, or a category or a wall names it.
+// Named reports whether a group or unit has a role in a room or a policy, or a category or a wall names it.
 func (s *State) Named(p event.Principal) (named bool) {
-	named = s.Grants.hasAny(p)
+	named = s.Grants.hasAny(p) || s.Book.Granted(p) != ""
 	if r, ok := s.Dir.Find(p); ok && !named {
 		s.CategoryTable.Scan(func(g *CategoryRow) bool {
 			named = slices.Contains(g.Allowed.Shared, r) || slices.Contains(g.Denied.Shared, r) || slices.Contains(g.Creators.Shared, r)

@@ -139,7 +139,7 @@ type head struct {
 
 // NewState returns the state before the first event.
 func NewState() *State {
-	return &State{
+	s := &State{
 		Dir:         directory.New(RowUser, rowGroup, rowUnit, rowMember),
 		PeopleTable: people.New(RowOwner),
 		SourceTable: table.NewKeyed(rowSource, 0, func(x *Source) string { return x.Name }, (*Source).code),
@@ -206,6 +206,8 @@ func NewState() *State {
 
 		BindingsBySubject: table.NewIndex((*Binding).subjectHint, bindingsBySubject),
 	}
+	s.Book.UseDirectory(s.Dir)
+	return s
 }
 
 // NewStateToRead returns the state before the first event, for a reader that never decides. It does not remember
@@ -271,6 +273,7 @@ func (s *State) CopyTo(c *State) {
 	c.ApprovalNotes = s.ApprovalNotes.Copy()
 	c.Memory = s.Memory.Copy()
 	c.Book = s.Book.Copy()
+	c.Book.UseDirectory(c.Dir)
 	c.Reg = s.Reg.Copy()
 	c.Box = s.Box.Copy()
 	c.owedInvitations = table.Copy(s.owedInvitations)

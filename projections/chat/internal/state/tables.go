@@ -106,6 +106,8 @@ const (
 	rowAccessHistory byte = 86
 	rowMilestones    byte = 87
 
+	rowGroupPolicyGrant byte = 88
+
 	rowContentPolicy byte = 90
 	rowSupervision   byte = 91
 	rowRecentVerdict byte = 92
@@ -114,7 +116,10 @@ const (
 )
 
 var (
-	policyRows   = policy.Prefixes{Policy: rowPolicy, Configuration: rowConfiguration, Compliance: rowCompliance, Grant: rowPolicyGrant}
+	policyRows = policy.Prefixes{
+		Policy: rowPolicy, Configuration: rowConfiguration, Compliance: rowCompliance,
+		Grant: rowPolicyGrant, GroupGrant: rowGroupPolicyGrant,
+	}
 	registryRows = registry.Prefixes{AddIn: rowAddIn, Admin: rowAdmin, Endpoint: rowEndpoint, Place: rowPlace, Token: rowToken}
 	holdRows     = holds.Prefixes{
 		Hold: rowHold, Move: rowMove, Trail: rowTrail, Conversation: rowConversation,

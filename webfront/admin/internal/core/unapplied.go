@@ -12,9 +12,11 @@ import (
 // warnOfUnappliedSettings names the settings of Microsoft's server in a command that parley only stores.
 func warnOfUnappliedSettings(w http.ResponseWriter, s *chat.State, c chat.Command) {
 	var scope event.Scope
+	var remedy string
 	switch c := c.(type) {
 	case *chat.SetPolicy:
 		scope = c.Scope
+		remedy = "; for the people of a site, grant a policy user:NAME to their group or unit (`parley policy grant`)"
 	case *chat.SetConfiguration:
 		scope = c.Scope
 	case *chat.SetCompliance:
@@ -34,6 +36,6 @@ func warnOfUnappliedSettings(w http.ResponseWriter, s *chat.State, c chat.Comman
 	}
 	if scope != policy.Site(s.Site()) {
 		AddWarning(w, fmt.Sprintf("the settings for %s are stored but not applied: users have no site or pool of "+
-			"their own, and only the scopes of this pool count (`parley pool set --site`)", scope))
+			"their own, and only the scopes of this pool count (`parley pool set --site`)%s", scope, remedy))
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
@@ -150,6 +151,13 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 	}
 	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject}
 	in.Groups = s.cfg.Provider.ClaimFor(st, user, who.Groups)
+	if st.ClaimConcernsPolicy(user, in.Groups) {
+		follow := &chatcmd.FollowGroupsClaim{User: user, Issuer: who.Issuer, Subject: who.Subject, Groups: in.Groups}
+		if err := s.submitAsPool(r.Context(), follow, ""); err != nil {
+			return err
+		}
+		st = s.cfg.Pool.State()
+	}
 	switch {
 	case who.Fresh:
 		in.Scheme = chat.SchemeFresh

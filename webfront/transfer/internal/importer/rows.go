@@ -12,6 +12,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/policy"
 )
 
@@ -237,7 +238,7 @@ func (p *pass) addIn(s *chat.State, v *exportformat.AddIn) chat.Command {
 	return p.change(exportformat.RowAddIn, old.Info.Name, &chat.ChangeAddIn{ID: old.ID, Info: info, Revision: old.Revision})
 }
 
-// grants collects the users of a policy.
+// grants collects the users, groups and units of a policy.
 type grants struct {
 	scope event.Scope
 	users []event.Principal
@@ -258,19 +259,37 @@ func (g *grants) add(ctx context.Context, p *pass, line uint32, v *exportformat.
 	if p.guest == "" && p.ids.Absent[v.User] { // a note names the account
 		return nil
 	}
-	if _, ok := p.now().User(v.User); !ok {
-		f := chat.Refuse(chat.CodeNotFound, "there is no user %s", v.User)
-		f.Principal = v.User
-		return p.fault(line, f)
+	if err := checkGrantee(p.now(), v.User); err != nil {
+		return p.fault(line, err)
 	}
 	g.users = append(g.users, v.User)
 	return nil
 }
 
+func checkGrantee(s *chat.State, grantee event.Principal) error {
+	switch isUser := !directory.IsCollective(grantee); {
+	case isUser && !s.Directory().Exists(grantee):
+		return chat.Refuse(chat.CodeNotFound, "there is no user %s", grantee).About(grantee)
+	case isUser:
+		return nil
+	case !s.Directory().Exists(grantee):
+		return chat.Refuse(chat.CodeNotFound, "there is no group or unit %s", grantee).About(grantee)
+	}
+	return s.CheckFormat(&event.PolicyGranted{GroupsAndUnits: []event.Principal{grantee}})
+}
+
 func (g *grants) flush(ctx context.Context, p *pass) error {
-	users := g.users
-	if g.users = nil; len(users) == 0 {
+	if len(g.users) == 0 {
 		return nil
 	}
-	return p.give(ctx, g.line, &chat.GrantPolicy{Users: users, Scope: g.scope})
+	c := &chat.GrantPolicy{Scope: g.scope}
+	for _, grantee := range g.users {
+		if directory.IsCollective(grantee) {
+			c.GroupsAndUnits = append(c.GroupsAndUnits, grantee)
+		} else {
+			c.Users = append(c.Users, grantee)
+		}
+	}
+	g.users = nil
+	return p.give(ctx, g.line, c)
 }

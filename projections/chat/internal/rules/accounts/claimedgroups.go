@@ -76,6 +76,29 @@ func (d Decider) followClaim(events []event.Draft, user event.Principal, claim c
 	return slices.Concat(events, []event.Draft{pool.Draft("", claimed)}, kept, changes), nil
 }
 
+// ClaimConcernsPolicy reports whether a claim may change the chat policy of an account that is not disabled.
+func ClaimConcernsPolicy(s *state.State, user event.Principal, claim chatcmd.GroupsClaim) bool {
+	account := s.Dir.User(user)
+	if account == nil || !account.Info.Active() || !s.Book.HasGroupGrants() || !changesGroups(s, user, claim) {
+		return false
+	}
+	joins, leaves := s.CompareClaim(user, claim.Values)
+	return slices.ContainsFunc(slices.Concat(joins, leaves), func(id event.GroupID) bool {
+		return s.Book.Covers(event.GroupPrincipal(id))
+	})
+}
+
+// FollowGroupsClaim leaves it to the sign-in to refuse a claim that is outdated, or about another person.
+func (d Decider) FollowGroupsClaim(c *chatcmd.FollowGroupsClaim) (rules.Decision, error) {
+	_, notBindable := d.binding(c.User, c.Issuer, c.Subject)
+	isDue := notBindable == nil && ClaimConcernsPolicy(d.State, c.User, c.Groups)
+	if !isDue || d.isOutdated(c.User, c.Groups, c.Groups.AsOf) {
+		return rules.Decision{}, nil
+	}
+	events, err := d.followClaim(nil, c.User, c.Groups, true)
+	return rules.Decision{Events: events}, err
+}
+
 func (d Decider) stateAfter(s *state.State, events []event.Draft) (*state.State, error) {
 	after := s.Clone()
 	return after, after.FoldDrafts(events, d.Env.At)
@@ -123,8 +146,11 @@ func (d Decider) leavesThatWait(user event.Principal, joins, leaves []event.Grou
 	return state.Sorted(waiting), nil
 }
 
-// endsDenial reports whether a category denies a user in one state, and not in a later one.
+// endsDenial reports whether a category or a policy keeps a user out in one state, and not in a later one.
 func endsDenial(before, after *state.State, user event.Principal) (ends bool) {
+	if !before.Book.Choose(user).Allows() && after.Book.Choose(user).Allows() {
+		return true
+	}
 	was, is := before.Dir.ReachOf(user, nil), after.Dir.ReachOf(user, nil)
 	before.CategoryTable.Scan(func(g *state.CategoryRow) bool {
 		ends = g.Denied.Has(user, was) && !g.Denied.Has(user, is)

@@ -128,8 +128,8 @@ func (d Decider) follow(what string, p *plan.Plan, r rules.Result) (rules.Decisi
 	return out, nil
 }
 
-// unnamed refuses to remove a side of a wall, or a group or unit that a category names (rule D7): a denied group must not be admitted
-// because it is gone.
+// unnamed refuses to remove a side of a wall, or a group or unit that a category names or that has a policy (rule
+// D7): a denied group must not be admitted because it is gone.
 func (d Decider) unnamed(what string, removals []event.Event) (err error) {
 	gone := map[directory.Ref]event.Principal{}
 	for _, e := range removals {
@@ -147,6 +147,10 @@ func (d Decider) unnamed(what string, removals []event.Event) (err error) {
 		for _, w := range d.State.WallsNaming(p) {
 			return state.Faulty(what, plan.Refuse(plan.Conflict, "D7", p,
 				"%s is a side of information barrier %q; remove the barrier first", d.State.Called(p), w.Info.Name))
+		}
+		if scope := d.State.Book.Granted(p); scope != "" && directory.IsCollective(p) {
+			return state.Faulty(what, plan.Refuse(plan.Conflict, "D7", p,
+				"policy %s is granted to %s; revoke that grant first", scope, d.State.Called(p)))
 		}
 		if r, ok := d.State.Dir.Find(p); ok {
 			gone[r] = p

@@ -30,7 +30,12 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 			return e.By, false
 		}
 	case *event.PolicyGranted:
-		if len(v.Users) == 1 { // a script grants a policy to one account after the other
+		if len(v.Users) == 1 && len(v.GroupsAndUnits) == 0 { // a script grants a policy to one account after the other
+			return v.Users[0], false
+		}
+		return "", true
+	case *event.ChatForbidden:
+		if len(v.Users) == 1 {
 			return v.Users[0], false
 		}
 		return "", true
@@ -56,6 +61,10 @@ func (d Decider) WithEndings(out rules.Decision) (rules.Decision, error) {
 			was[v.To] = cmp.Or(was[v.User], v.User)
 		case *event.UserChanged:
 			users = append(users, d.State.EndedBy(&event.UserChanged{User: cmp.Or(was[v.User], v.User), Info: v.Info, Secret: v.Secret}, false)...)
+		case *event.ChatForbidden:
+			for _, u := range v.Users {
+				users = append(users, cmp.Or(was[u], u))
+			}
 		default:
 			users = append(users, d.State.EndedBy(v, false)...)
 		}

@@ -13,23 +13,23 @@ import (
 // MaxRefreshTokenBytes limits an encrypted refresh token.
 const MaxRefreshTokenBytes = 16 << 10
 
-// bindingFor returns the event that binds the caller's account at its first single sign-on, and otherwise nothing.
-func (d Decider) bindingFor(c *SignIn) ([]event.Draft, error) {
+// binding returns the event that binds an account at its first single sign-on, and otherwise nothing.
+func (d Decider) binding(user event.Principal, issuer, subject string) ([]event.Draft, error) {
 	const advice = "ask an administrator"
-	switch b := d.State.Bindings.Get(d.By); {
-	case b != nil && b.Issuer == c.Issuer && b.Subject == c.Subject:
+	switch b := d.State.Bindings.Get(user); {
+	case b != nil && b.Issuer == issuer && b.Subject == subject:
 		return nil, nil
 	case b != nil:
 		return nil, refusal.Refuse(refusal.CodeForbidden,
-			"the account %s belongs to another user of the sign-in service: %s", d.By.Address(), advice).
-			Breaks(RuleBound, d.By)
+			"the account %s belongs to another user of the sign-in service: %s", user.Address(), advice).
+			Breaks(RuleBound, user)
 	}
-	if own := AccountsBoundTo(d.State, c.Issuer, c.Subject); len(own) > 0 {
+	if own := AccountsBoundTo(d.State, issuer, subject); len(own) > 0 {
 		return nil, refusal.Refuse(refusal.CodeForbidden,
-			"your account is %s, and %s is another one: %s", own[0].Address(), d.By.Address(), advice).
-			Breaks(RuleBound, d.By)
+			"your account is %s, and %s is another one: %s", own[0].Address(), user.Address(), advice).
+			Breaks(RuleBound, user)
 	}
-	return []event.Draft{d.Draft("", &event.AccountBound{User: d.By, Issuer: c.Issuer, Subject: c.Subject})}, nil
+	return []event.Draft{d.Draft("", &event.AccountBound{User: user, Issuer: issuer, Subject: subject})}, nil
 }
 
 // firstConfirmation returns the event that lets a new sign-in be renewed and logged out, if the provider allows either.

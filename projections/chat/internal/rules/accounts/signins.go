@@ -122,7 +122,7 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 		}
 	}
 	if c.Door == event.DoorProvider {
-		if out.Events, err = d.bindingFor(c); err != nil {
+		if out.Events, err = d.binding(d.By, c.Issuer, c.Subject); err != nil {
 			return rules.Decision{}, err
 		}
 	}

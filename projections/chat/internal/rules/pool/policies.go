@@ -2,6 +2,7 @@ package pool
 
 import (
 	"parley/log/event"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
@@ -19,17 +20,19 @@ type SetPolicy struct {
 	Revision event.Offset     `wire:"4"`
 }
 
-// RemovePolicy removes the policy of a scope. Force removes it although it is granted to users.
+// RemovePolicy removes the policy of a scope. Force removes it although it is granted.
 type RemovePolicy struct {
 	Scope event.Scope `wire:"1"`
 	Force bool        `wire:"2"`
 }
 
-// GrantPolicy grants the policy of a scope "user:TAG" to users, at most MaxPrincipals. An empty scope revokes their
-// grants.
+// GrantPolicy grants the policy of a scope "user:TAG" to users, groups and units, at most MaxPrincipals. An empty scope
+// revokes their grants.
 type GrantPolicy struct {
 	Users []event.Principal `wire:"1"`
 	Scope event.Scope       `wire:"2"`
+
+	GroupsAndUnits []event.Principal `wire:"3"` // since format 0.7
 }
 
 // SetConfiguration creates or replaces the configuration of a scope.
@@ -102,15 +105,24 @@ func (d Decider) RemovePolicy(c *RemovePolicy) (rules.Decision, error) {
 		return rules.Decision{}, noSuch("policy", c.Scope)
 	}
 	if u, granted := d.State.Book.GrantedTo(c.Scope); granted && !c.Force {
+		if directory.IsCollective(u) {
+			return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove policy %s: it is granted "+
+				"to %s; revoke that grant first, or remove it with force (--force)", c.Scope, d.State.Called(u)).About(u)
+		}
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove policy %s: it is granted to users, such as %s; take it from them first, or remove it with force (--force)", c.Scope, u).About(u)
 	}
 	return d.withKicks(&event.PolicyRemoved{Scope: c.Scope})
 }
 
-// GrantPolicy grants a policy to all of the users or to none.
+// GrantPolicy grants a policy to all of the users, groups and units, or to none.
 func (d Decider) GrantPolicy(c *GrantPolicy) (rules.Decision, error) {
 	if len(c.Users) > rules.MaxPrincipals {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot grant the policy to %d users in one command; the maximum is %d", len(c.Users), rules.MaxPrincipals)
+	}
+	if len(c.GroupsAndUnits) > rules.MaxPrincipals {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
+			"cannot grant the policy to %d groups and units in one command; the maximum is %d",
+			len(c.GroupsAndUnits), rules.MaxPrincipals)
 	}
 	if c.Scope != "" {
 		if !policy.IsUser(c.Scope) {
@@ -121,7 +133,7 @@ func (d Decider) GrantPolicy(c *GrantPolicy) (rules.Decision, error) {
 		}
 	}
 	var bad refusal.Faults
-	var users []event.Principal
+	var users, groupsAndUnits []event.Principal
 	for i, u := range c.Users {
 		switch {
 		case d.State.Dir.User(u) == nil:
@@ -130,13 +142,24 @@ func (d Decider) GrantPolicy(c *GrantPolicy) (rules.Decision, error) {
 			users = append(users, u)
 		}
 	}
+	for i, p := range c.GroupsAndUnits {
+		_, isUnit := p.Unit()
+		switch {
+		case !isUnit && !directory.IsGroup(p) || !d.State.Dir.Exists(p):
+			bad.Add(len(c.Users)+i, refusal.Refuse(refusal.CodeNotFound, "there is no group or unit %q", p).About(p))
+		case d.State.Book.Granted(p) != c.Scope:
+			groupsAndUnits = append(groupsAndUnits, p)
+		}
+	}
 	if err := bad.Refusal("grant the policy"); err != nil {
 		return rules.Decision{}, err
 	}
-	if len(users) == 0 {
+	if len(users)+len(groupsAndUnits) == 0 {
 		return rules.Decision{}, nil
 	}
-	return d.withKicks(&event.PolicyGranted{Scope: c.Scope, Users: state.Sorted(users)})
+	return d.withKicks(&event.PolicyGranted{
+		Scope: c.Scope, Users: state.Sorted(users), GroupsAndUnits: state.Sorted(groupsAndUnits),
+	})
 }
 
 func (d Decider) SetConfiguration(c *SetConfiguration) (rules.Decision, error) {
@@ -204,7 +227,7 @@ func (d Decider) withKicks(ev event.Event) (rules.Decision, error) {
 		}
 	}
 	if g, ok := ev.(*event.PolicyGranted); ok {
-		for _, u := range g.Users {
+		for _, u := range d.State.AccountsIn(g.Grantees()) {
 			for x := range d.State.SessionsOf(u) {
 				look(&x)
 			}

@@ -98,7 +98,7 @@ func (g *guard) follow(e *event.Draft, c rules.Command) error {
 	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced:
 		g.noteMoved(g.next, state.Everyone)
 	case *event.PolicyGranted:
-		g.noteMoved(g.next, v.Users...)
+		g.noteMoved(g.next, v.Grantees()...)
 	case *event.UserCreated:
 		g.note(v.User)
 	case *event.UserRenamed:
