@@ -93,6 +93,7 @@ const (
 	KindProviderLoggedOut        Kind = 106
 	KindDevicePasswordIssued     Kind = 107
 	KindDeviceRuleSet            Kind = 108
+	KindChatForbidden            Kind = 109
 	KindGroupsClaimed            Kind = 115
 	KindGroupsAccepted           Kind = 116
 	KindGroupsClaimSeen          Kind = 117
@@ -255,6 +256,7 @@ var declaredKinds = []row{
 	rowOf[ProviderLoggedOut](),
 	rowOf[DevicePasswordIssued](),
 	rowOf[DeviceRuleSet](),
+	rowOf[ChatForbidden](),
 	rowOf[GroupsClaimed](),
 	rowOf[GroupsAccepted](),
 	rowOf[GroupsClaimSeen](),
@@ -585,6 +587,9 @@ func (*DevicePasswordIssued) Kind() Kind { return KindDevicePasswordIssued }
 
 // Kind implements Event.
 func (*DeviceRuleSet) Kind() Kind { return KindDeviceRuleSet }
+
+// Kind implements Event.
+func (*ChatForbidden) Kind() Kind { return KindChatForbidden }
 
 // Kind implements Event.
 func (*GroupsClaimed) Kind() Kind { return KindGroupsClaimed }
@@ -956,6 +961,10 @@ func (m *CategoryInfo) Code(c *wire.Coder) {
 
 func (m *CategoryRemoved) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Category)
+}
+
+func (m *ChatForbidden) code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Users)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1769,6 +1778,7 @@ func (m *Pinned) code(c *wire.Coder) {
 func (m *PolicyGranted) code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Users)
 	wire.Str(c, 2, &m.Scope)
+	wire.Strs(c, 3, &m.GroupsAndUnits)
 }
 
 // Code reads or writes the fields in the wire format.

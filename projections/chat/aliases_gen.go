@@ -481,8 +481,8 @@ type FinishUpgrade = pool.FinishUpgrade
 // FormPool is the first command of a pool.
 type FormPool = pool.FormPool
 
-// GrantPolicy grants the policy of a scope "user:TAG" to users, at most MaxPrincipals. An empty scope revokes their
-// grants.
+// GrantPolicy grants the policy of a scope "user:TAG" to users, groups and units, at most MaxPrincipals. An empty scope
+// revokes their grants.
 type GrantPolicy = pool.GrantPolicy
 
 // LoseNode ends an incarnation of a node that does not answer.
@@ -564,7 +564,7 @@ type RemoveEndpoint = pool.RemoveEndpoint
 // RemoveFeed ends a feed. If it is set again it continues where it ended.
 type RemoveFeed = pool.RemoveFeed
 
-// RemovePolicy removes the policy of a scope. Force removes it although it is granted to users.
+// RemovePolicy removes the policy of a scope. Force removes it although it is granted.
 type RemovePolicy = pool.RemovePolicy
 
 // RenewCommandKey sets the key for the ids of commands, if one is due (State.CommandKeyDue).
@@ -1853,7 +1853,7 @@ func (s *State) Mentions(all []spans.Span, room event.RoomID, user event.Princip
 	return s.state.Mentions(all, room, user)
 }
 
-// Named reports whether a group or unit has a role in a room, or a category or a wall names it.
+// Named reports whether a group or unit has a role in a room or a policy, or a category or a wall names it.
 func (s *State) Named(p event.Principal) (named bool) {
 	return s.state.Named(p)
 }

@@ -67,7 +67,7 @@ const Format = exportformat.Format
 // FormerAddress says who had an address up to a time: what was written under it until then is by that person.
 type FormerAddress = exportformat.FormerAddress
 
-// Grant is a policy that is granted to a user.
+// Grant is a policy that is granted to a user, a group or an organisational unit.
 type Grant = exportformat.Grant
 
 // Group is a group with its direct members.

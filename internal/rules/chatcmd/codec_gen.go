@@ -125,6 +125,14 @@ func (m *FileMatches) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *FollowGroupsClaim) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Issuer)
+	wire.Str(c, 3, &m.Subject)
+	c.Sub(4, m.Groups.Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)

@@ -174,7 +174,9 @@ func (b *Book) Covers(p event.Principal) bool {
 	return known && slices.ContainsFunc(b.dir.Above(ref), b.isGrantee)
 }
 
-func (b *Book) isGrantee(ref directory.Ref) bool { return int(ref) < len(b.hasGrant) && b.hasGrant[ref] }
+func (b *Book) isGrantee(ref directory.Ref) bool {
+	return int(ref) < len(b.hasGrant) && b.hasGrant[ref]
+}
 
 // Limits returns the configuration that applies to the pool.
 func (b *Book) Limits() event.ConfigurationInfo { return b.config }

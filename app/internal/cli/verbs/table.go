@@ -536,8 +536,8 @@ func policies() []Verb {
 			"new": policyScopeHelp,
 			"set": policyScopeHelp + "\nOnly the most specific policy that applies to a user counts; the values of other policies are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
 			"rm":  "To remove a policy that is granted, you must give --force. Its users, groups and units then lose it."},
-		fields:  []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false", Help: "allow the users of this policy to use chat rooms"}, description("policy")},
-		onGet:   []Option{globs("policies whose identity matches")},
+		fields: []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false", Help: "allow the users of this policy to use chat rooms"}, description("policy")},
+		onGet:  []Option{globs("policies whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"},
 			{"GROUPS", "granted_groups"}, {"UNITS", "granted_units"}, {"DESCRIPTION", "description"}},
 	}.verbs()

@@ -11,8 +11,8 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/policy"
 )
 

@@ -54,6 +54,7 @@ func (m *FormPool) Code(c *wire.Coder) {
 func (m *GrantPolicy) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Users)
 	wire.Str(c, 2, &m.Scope)
+	wire.Strs(c, 3, &m.GroupsAndUnits)
 }
 
 // Code reads or writes the fields in the wire format.
