@@ -36,6 +36,8 @@ func newWorkstation(t *testing.T) *workstation {
 	w.pool.Nodes = []admin.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
 	w.server = serveAPI(t, w.path("pool"), w.pool)
 	w.parley("user", "set", "alice", "--display-name", "Alice Lee")
+	w.parley("ou", "new", "Ulm")
+	w.parley("group", "new", "Traders")
 	return w
 }
 

@@ -115,11 +115,13 @@ var Cmdlets = []Cmdlet{
 		sets: identityOrInstance},
 	{Name: "Get" + policy, Command: "policy get", params: "Identity Filter LocalStore Tenant",
 		sets: identityOrFilter, uses: filtersIdentities},
-	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity"},
+	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity",
+		run: "Remove-Policy"},
 	{Name: "Grant" + policy, Command: "policy grant", params: "Identity PolicyName DomainController PassThru",
 		required: "Identity", positional: "PolicyName", piped: "Identity", run: "Grant-Policy",
-		uses: map[string]use{"Identity": handled("object", "a user: the SIP address, the distinguished name, "+
-			"the display name (* is a wildcard), or an object with the property SipAddress")}},
+		uses: map[string]use{"Identity": handled("object", "a user's SIP address or display name (* is a wildcard); "+
+			"the distinguished name of a user, group or organisational unit; group:NAME; "+
+			"or an object with a SipAddress, DistinguishedName or Identity")}},
 
 	{Name: "Get" + state, Command: "pool get", params: "Identity Filter LocalStore", sets: identityOrFilter,
 		uses: map[string]use{"Identity": poolName, "Filter": filtersIdentities["Filter"]}},

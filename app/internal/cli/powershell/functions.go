@@ -83,8 +83,8 @@ func (r *request) declaration(p *parameter) string {
 		}
 		attributes += "[ValidateSet(" + strings.Join(values, ", ") + ")]"
 	}
-	if p.name == "Instance" {
-		return fmt.Sprintf("        %s[PSTypeName('%s')] $Instance", attributes, objectTypes[r.Type].TypeName)
+	if kind := objectTypes[r.Type]; p.name == "Instance" && kind.Naming != byScope { // see Save-Settings
+		return fmt.Sprintf("        %s[PSTypeName('%s')] $Instance", attributes, kind.TypeName)
 	}
 	return fmt.Sprintf("        %s[%s] $%s", attributes, p.typ, p.name)
 }
@@ -101,6 +101,7 @@ func (r *request) parameterArguments(p *parameter) (arguments []string) {
 		arguments = append(arguments, "Mandatory")
 	}
 	switch {
+	case p.name == "Instance" && objectTypes[r.Type].Naming != byName:
 	case has("Identity Instance", p.name), c.positional == p.name && !has(c.params, "Identity"):
 		arguments = append(arguments, "Position = 0")
 	case c.positional == p.name:

@@ -39,7 +39,7 @@ var commonUses = map[string]use{
 	"PersistentChatPoolFqdn": poolName,
 	"DBInstance":             poolName,
 
-	"Instance": handled("psobject", "an object from the Get or New cmdlet; Set stores its changed properties"),
+	"Instance": handled("psobject", "an object from the Get or New cmdlet; the Set cmdlet stores its properties"),
 	"InMemory": handled("switch", "only return the object; the Set cmdlet stores it with -Instance"),
 	"AsObject": handled("switch", "use display names in the place of addresses in the lists of people"),
 	"PassThru": handled("switch", "return the result"),
@@ -95,7 +95,7 @@ type parameter struct {
 var kinds = map[verbs.Kind]struct{ typ, kind string }{
 	verbs.Text: {"string", "text"}, verbs.Names: {"string", "text"}, verbs.Words: {"string[]", "texts"},
 	verbs.Flag: {"bool", "bool"}, verbs.Switch: {"switch", "bool"}, verbs.Number: {"long", "number"},
-	verbs.List: {"object", "list"}, verbs.Time: {"datetime", "time"},
+	verbs.List: {"object", "list"}, verbs.Time: {"object", "time"},
 }
 
 // parameterOf maps a parameter of a cmdlet to the command.
@@ -151,7 +151,7 @@ func (p parameter) withOption(verb *verbs.Verb, o *verbs.Option) (parameter, err
 	}
 	switch {
 	case p.name == "EndDate":
-		p.typ, p.Kind = "object", "end"
+		p.Kind = "end"
 	case p.name == "ResultSize":
 		p.typ, p.Kind = "string", "size"
 	case o.Value == "DURATION":

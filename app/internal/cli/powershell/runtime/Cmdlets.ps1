@@ -80,7 +80,7 @@ function Get-Objects($Cmdlet, $Request, [hashtable] $Values) {
     $remaining = $query.result_size
     if ($test) { 'filter', 'search_description', 'result_size' | ForEach-Object { $query.Remove($_) } }
     foreach ($answer in Invoke-Api GET $path $query) {
-        $object = ConvertTo-StoredObject $Request.Type $answer ([bool] $Values['AsObject'])
+        $object = ConvertTo-Object $Request.Type $answer ([bool] $Values['AsObject'])
         if ($test -and -not (Test-Object $object $test)) { continue }
         if ($null -ne $remaining -and $remaining-- -le 0) { break }
         $object
@@ -94,27 +94,28 @@ function Add-Object($Cmdlet, $Request, [hashtable] $Values) {
     $message.Body[$Request.ArgKey] = [string] $name
     if ($Values['InMemory']) { return New-UnstoredObject $Request $message.Body }
     $answer = Send-Change $Cmdlet $target POST $Request.Path $message
-    if ($answer -and ($Request.Returns -or $Values['PassThru'])) { ConvertTo-StoredObject $Request.Type $answer $false }
+    if ($answer -and ($Request.Returns -or $Values['PassThru'])) { ConvertTo-Object $Request.Type $answer $false }
 }
 
 function New-UnstoredObject($Request, [hashtable] $Fields) {
-    $defaults = @{ $Request.ArgKey = $Fields[$Request.ArgKey] }
     foreach ($parameter in $Request.Parameters.PSObject.Properties.Value | Where-Object { $_.Default }) {
-        $defaults[$parameter.Key] = ConvertTo-Field $parameter $parameter.Default $false
-        if (-not $Fields.ContainsKey($parameter.Key)) { $Fields[$parameter.Key] = $defaults[$parameter.Key] }
+        if (-not $Fields.ContainsKey($parameter.Key)) {
+            $Fields[$parameter.Key] = ConvertTo-Field $parameter $parameter.Default $false
+        }
     }
-    $object = ConvertTo-Object $Request.Type $Fields $false ''
-    $object.Parley.Origin.Saved = Copy-Properties (ConvertTo-Object $Request.Type $defaults $false '')
-    $object
+    ConvertTo-Object $Request.Type $Fields $false
 }
 
 # Changes or removes an object.
 function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
-    if ($Values['Instance'] -and $Request.Method -eq 'PATCH') { return Save-Instance $Cmdlet $Request $Values }
+    if ($Values.ContainsKey('Instance') -and $Request.Method -eq 'PATCH') {
+        if ($Tables.Types.($Request.Type).Naming -eq 'scope') { return Save-Settings $Cmdlet $Request $Values }
+        return Save-Instance $Cmdlet $Request $Values
+    }
     $target = Get-Target $Request $Values
     $message = ConvertTo-Message $Request $Values
     if ($Values['Instance']) {
-        $message.Query.in_path = (Get-Origin $Values['Instance']).Key
+        $message.Query.in_path = (Get-Origin $Values['Instance']).Id
     } elseif ($Request.Path.Contains('{}')) {
         $message.Query.in_path = Resolve-Identity $Request.Type $target
     }
@@ -125,42 +126,82 @@ function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
     $null = Send-Change $Cmdlet $target $Request.Method $Request.Path $message
 }
 
-# Stores the changed properties of an object, and the parameters, which come first.
-function Save-Instance($Cmdlet, $Request, [hashtable] $Values) {
-    $instance = $Values['Instance']
-    $origin = Get-Origin $instance
-    $changes = Get-ChangedProperties $Request.Type $instance
-    Assert-Parameters $Request $changes
-    $body = (ConvertTo-Message $Request ($changes + @{ AsObject = $origin.AsObject })).Body
+# Returns the message for the changed properties of an instance, and for the parameters, which come first.
+function Join-Changes($Request, [hashtable] $Values, [hashtable] $Changes, [bool] $AsObject) {
+    Assert-Parameters $Request $Changes
+    $body = (ConvertTo-Message $Request ($Changes + @{ AsObject = $AsObject })).Body
     $message = ConvertTo-Message $Request $Values
     foreach ($key in $body.Keys) {
         if (-not $message.Body.ContainsKey($key)) { $message.Body[$key] = $body[$key] }
     }
-    if ($origin.Key) {
-        if (-not $message.Body.Count) { return }
-        $message.Query.in_path = $origin.Key
-        $answer = Send-Change $Cmdlet $instance.Identity PATCH $Request.Path $message
-    } else {
-        $message.Body.identity = [string] (Resolve-Scope $instance.Identity)
-        $answer = Send-Change $Cmdlet $instance.Identity POST $Tables.Types.($Request.Type).Path $message
-        if ($answer) { $origin.Key = $answer.identity }
+    $message
+}
+
+# Stores what a script has changed in a room, a category or an add-in. The other properties are not sent, so an old
+# object does not bring back members whom somebody has removed.
+function Save-Instance($Cmdlet, $Request, [hashtable] $Values) {
+    $instance = $Values['Instance']
+    $origin = Get-Origin $instance
+    if ($instance.Identity -ne $origin.Saved.Identity) {
+        throw (New-Failure NotSupported 'The property Identity cannot be changed.')
     }
-    if ($answer) { $origin.Saved = Copy-Properties $instance }
+    $changes = Get-ChangedProperties $Request.Type $instance $origin.Saved
+    $message = Join-Changes $Request $Values $changes $origin.AsObject
+    if (-not $message.Body.Count) {
+        Write-Warning "Nothing changes '$($instance.Identity)': the object is as it was read."
+        return
+    }
+    $message.Query.in_path = $origin.Id
+    if (Send-Change $Cmdlet $instance.Identity PATCH $Request.Path $message) {
+        $origin.Saved = Copy-Properties $instance
+    }
+}
+
+# Stores a whole policy or configuration, or creates it. So a script can restore one, even from Import-Clixml.
+function Save-Settings($Cmdlet, $Request, [hashtable] $Values) {
+    $instance = $Values['Instance']
+    $type = $Tables.Types.($Request.Type)
+    $lacking = @('Identity') + $type.Properties.Name | Where-Object { -not $instance.PSObject.Properties[$_] }
+    if ($lacking) { throw (New-Failure InvalidArgument "-Instance lacks the properties $($lacking -join ', ').") }
+    $scope = Resolve-Scope $instance.Identity
+    $stored = Invoke-Api GET $type.Path | Where-Object { $_.identity -eq $scope }
+    $changes = Get-ChangedProperties $Request.Type $instance (ConvertTo-Object $Request.Type $stored $false)
+    $message = Join-Changes $Request $Values $changes $false
+    if (-not $stored) {
+        $message.Body.identity = [string] $scope
+        $null = Send-Change $Cmdlet $instance.Identity POST $type.Path $message
+    } elseif ($message.Body.Count) {
+        $message.Query.in_path = $scope
+        $null = Send-Change $Cmdlet $instance.Identity PATCH $Request.Path $message
+    }
+}
+
+function Remove-Policy($Cmdlet, $Request, [hashtable] $Values) {
+    $policy = Invoke-Api GET $Request.Path @{ in_path = Resolve-Scope $Values['Identity'] }
+    if (-not $Values['Force'] -and ($policy.granted -or $policy.granted_groups -or $policy.granted_units)) {
+        Write-Warning "The policy '$($Values['Identity'])' is granted. -Force removes it without a question."
+        if (-not $WhatIfPreference -and -not $Cmdlet.ShouldContinue('Remove the granted policy?', 'Confirm')) { return }
+        $Values['Force'] = $true
+    }
+    Edit-Object $Cmdlet $Request $Values
 }
 
 function Grant-Policy($Cmdlet, $Request, [hashtable] $Values) {
+    $grantees = @($Values['Identity'] | ForEach-Object { Resolve-Grantee $_ })
     $message = ConvertTo-Message $Request $Values
-    $users = [string[]] @($Values['Identity'] | ForEach-Object { Resolve-User $_ })
-    $message.Body[$Request.ArgKey] = $users
-    $answer = Send-Change $Cmdlet ($users -join ', ') POST $Request.Path $message
+    foreach ($field in 'users', 'groups', 'units') {
+        $names = @($grantees | Where-Object { $_.Field -eq $field } | ForEach-Object { $_.Name })
+        if ($names) { $message.Body[$field] = [string[]] $names }
+    }
+    $answer = Send-Change $Cmdlet ($grantees.Name -join ', ') POST $Request.Path $message
     if (-not $Values['PassThru']) { return }
     foreach ($user in $answer.users) {
-        ConvertTo-StoredObject 'user' (Invoke-Api GET '/users/{}' @{ in_path = $user }) $false
+        ConvertTo-Object 'user' (Invoke-Api GET '/users/{}' @{ in_path = $user }) $false
     }
 }
 
 function Set-State($Cmdlet, $Request, [hashtable] $Values) {
-    if ($Values['Instance']) { $null = Get-Origin $Values['Instance'] }
+    if ($Values['Instance']) { Assert-PoolName $Values['Instance'].Identity }
     $state = if ($Values['PoolState']) { $Values['PoolState'] } else { $Values['Instance'].PoolState }
     if ($state -and $state -ne 'Normal') {
         throw (New-Failure NotSupported ("The state $state is not supported: a pool fails over by itself. " +

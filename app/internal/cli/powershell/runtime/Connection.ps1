@@ -29,7 +29,7 @@ function Connect-Parley {
     [CmdletBinding(PositionalBinding = $false, DefaultParameterSetName = 'TokenFile')]
     param(
         [Parameter(Mandatory, Position = 0)][string] $Server,
-        [Parameter(Mandatory, ParameterSetName = 'TokenFile')][string] $TokenFile,
+        [Parameter(Mandatory, Position = 1, ParameterSetName = 'TokenFile')][string] $TokenFile,
         # It has no type, because PowerShell quotes a value that it cannot convert.
         [Parameter(Mandatory, ParameterSetName = 'Token')] $Token,
         [ValidateNotNullOrEmpty()][string] $CAFile,

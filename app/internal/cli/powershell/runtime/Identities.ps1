@@ -26,10 +26,13 @@ function Resolve-Name($Type, [string] $Identity) {
     $found.id
 }
 
+# Returns a scope as the admin API writes it.
 function Resolve-Scope([string] $Identity) {
     $kind, $name = $Identity.Trim() -split ':', 2
-    if ($kind -notin 'service', 'pool' -or -not $name) { return $Identity }
-    if ($name -ne $Connection.Domain) { Assert-PoolName $name }
+    if ($null -eq $name -and $kind -ne 'global') { return "user:$kind" }
+    if ($kind -eq 'tag') { return "user:$name" }
+    if ($kind -notin 'service', 'pool') { return $Identity.Trim() }
+    Assert-PoolName $name
     'pool:' + (Invoke-Api GET '/pool').domain
 }
 
@@ -50,14 +53,23 @@ function Resolve-DisplayName([string] $Name) {
     if ($users) { $users } else { $Name }
 }
 
-# Returns the addresses for a text, or for a user from another module.
-function Resolve-User($User) {
-    if ($User.SipAddress) { return [string] $User.SipAddress }
-    $name = if ($User.DistinguishedName) { [string] $User.DistinguishedName } else { [string] $User }
-    if ($name -notmatch '^CN=') { return Resolve-DisplayName $name }
-    $found = Invoke-Api GET '/users' | Where-Object { $_.distinguished_name -eq $name }
-    if (-not $found) { throw (New-Failure not_found "There is no user '$name'.") }
-    $found.user
+# Returns who gets a policy, for a text or an object of another module: each Name, and the Field of the request for it.
+function Resolve-Grantee($Who) {
+    $name = [string] ($Who.SipAddress, $Who.DistinguishedName, $Who.Identity, $Who |
+            Where-Object { $_ } | Select-Object -First 1)
+    if ($name -match '^OU=') { return @{ Field = 'units'; Name = $name } }
+    if ($name -match '^group:') { return @{ Field = 'groups'; Name = $name } }
+    if ($name -match '^CN=') {
+        $user = Invoke-Api GET '/users' | Where-Object { $_.distinguished_name -eq $name }
+        if ($user) { return @{ Field = 'users'; Name = $user.user } }
+        $group = Invoke-Api GET '/groups' | Where-Object { $_.distinguished_name -eq $name }
+        if ($group) { return @{ Field = 'groups'; Name = $name } }
+        throw (New-Failure not_found "There is no user or group '$name'.")
+    }
+    if ($name.Contains('\')) {
+        throw (New-Failure NotSupported "parley has no logon names such as '$name'. Use the SIP address.")
+    }
+    Resolve-DisplayName $name | ForEach-Object { @{ Field = 'users'; Name = $_ } }
 }
 
 function Format-Identity($Type, [string] $Name) {

@@ -1,7 +1,7 @@
 # The objects that cmdlets return, and the changes that scripts make to them.
 
-# Returns an object of an answer with Microsoft's property names. $Key finds it again; it is empty for -InMemory.
-function ConvertTo-Object([string] $TypeName, $Answer, [bool] $AsObject, [string] $Key) {
+# Returns the object of an answer, with Microsoft's property names.
+function ConvertTo-Object([string] $TypeName, $Answer, [bool] $AsObject) {
     $type = $Tables.Types.$TypeName
     $name = if ($type.NameField) { $Answer.($type.NameField) }
     $properties = [ordered] @{ PSTypeName = $type.TypeName; Identity = Format-Identity $type $name }
@@ -10,19 +10,14 @@ function ConvertTo-Object([string] $TypeName, $Answer, [bool] $AsObject, [string
     }
     if ($type.Naming -eq 'pool') { $properties.PoolState = 'Normal' }
     $object = [pscustomobject] $properties
-
-    # A member set is no property, so Export-Csv and Format-List leave it out.
-    $origin = @{ Pool = $Connection.PoolNames[0]; Key = $Key; AsObject = $AsObject; Saved = Copy-Properties $object }
-    $members = [Management.Automation.PSMemberSet]::new('Parley')
-    $members.Members.Add([Management.Automation.PSNoteProperty]::new('Origin', $origin))
-    $object.PSObject.Members.Add($members)
+    if ($type.Naming -eq 'name') {
+        $origin = @{ Pool = $Connection.PoolNames[0]; Id = $Answer.id; AsObject = $AsObject }
+        $origin.Saved = Copy-Properties $object
+        # A member set is no property, so Export-Csv and Format-List leave it out.
+        $members = [Management.Automation.PSMemberInfo[]] [psnoteproperty]::new('Origin', $origin)
+        $object.PSObject.Members.Add([Management.Automation.PSMemberSet]::new('Parley', $members))
+    }
     $object
-}
-
-function ConvertTo-StoredObject([string] $TypeName, $Answer, [bool] $AsObject) {
-    $field = $Tables.Types.$TypeName.NameField
-    $key = if ($Answer.id) { $Answer.id } elseif ($field) { $Answer.$field }
-    ConvertTo-Object $TypeName $Answer $AsObject $key
 }
 
 function ConvertFrom-Field([string] $Kind, $Value, [bool] $AsObject) {
@@ -58,6 +53,7 @@ function Copy-Properties($Object) {
     $copy
 }
 
+# Returns where a room, a category or an add-in is from, and which properties it had then.
 function Get-Origin($Instance) {
     $origin = $Instance.Parley.Origin
     if (-not $origin) {
@@ -67,17 +63,12 @@ function Get-Origin($Instance) {
     $origin
 }
 
-# Returns the changed properties of an object as parameters of its Set cmdlet. The other properties are not sent, so
-# an old object does not undo what others have changed.
-function Get-ChangedProperties([string] $TypeName, $Instance) {
-    $origin = Get-Origin $Instance
-    if ($Instance.Identity -ne $origin.Saved.Identity) {
-        throw (New-Failure NotSupported 'The property Identity cannot be changed.')
-    }
+# Returns the properties of an object that differ from $Saved, as parameters of its Set cmdlet.
+function Get-ChangedProperties([string] $TypeName, $Instance, $Saved) {
     $changes = @{}
     foreach ($property in $Tables.Types.$TypeName.Properties) {
         $now = $Instance.($property.Name)
-        $before = $origin.Saved[$property.Name]
+        $before = $Saved.($property.Name)
         if ($property.Kind -eq 'people') {
             $added = @($now | Where-Object { $_ -and $before -notcontains $_ })
             $removed = @($before | Where-Object { $_ -and $now -notcontains $_ })

@@ -44,24 +44,38 @@ function ConvertTo-Field($Parameter, $Value, [bool] $AsObject) {
         texts { , [string[]] $Value }
         bool { [bool]::Parse("$Value") -xor $Parameter.Inverse }
         number { [long]::Parse("$Value") }
-        size { if ($Value -ne 'Unlimited') { [long]::Parse($Value) } }
+        size { ConvertTo-ResultSize $Value }
         span { ([timespan] $Value).ToString('c') }
-        time { Format-Time $Value }
+        time { Format-Time (ConvertTo-Time $Value) }
         end { Format-Time (ConvertTo-EndOfPeriod $Value) }
         list { ConvertTo-ListChange $Value $AsObject }
     }
+}
+
+function ConvertTo-ResultSize([string] $Value) {
+    if ($Value -eq 'Unlimited') { return }
+    if ($Value -notmatch '^[0-9]+$') { throw (New-Failure InvalidArgument '-ResultSize needs a number, or Unlimited.') }
+    [long] $Value
 }
 
 function Format-Time([datetime] $Time) {
     $Time.ToUniversalTime().ToString('o')
 }
 
+# Compiled cmdlets, such as Microsoft's, read a text in the user's culture. A cast would always read the month first.
+function ConvertTo-Time($Value) {
+    if ($Value -is [datetime]) { return $Value }
+    $time = [datetime]::MinValue
+    if ($Value -isnot [string] -or -not [datetime]::TryParse($Value, [ref] $time)) {
+        throw (New-Failure InvalidArgument "'$Value' is not a date. Give a DateTime, or a text such as '2026-03-01'.")
+    }
+    $time
+}
+
 # A day that is written without a time is included. A DateTime is exact.
 function ConvertTo-EndOfPeriod($Value) {
-    if ($Value -is [datetime]) { return $Value }
-    if ($Value -isnot [string]) { throw (New-Failure InvalidArgument '-EndDate needs a DateTime or a text.') }
-    $time = [datetime] $Value
-    if ($Value -match ':|\d\s*[ap]m' -or $time -ne $time.Date) { return $time }
+    $time = ConvertTo-Time $Value
+    if ($Value -is [datetime] -or $Value -match ':|\d\s*[ap]m' -or $time -ne $time.Date) { return $time }
     $time.AddDays(1).AddTicks(-1)
 }
 

@@ -85,6 +85,8 @@ function Send-Request([string] $Method, [string] $Url, [IO.Stream] $Content, [st
         $text = "$($request.RequestUri.Authority) gave no answer: $($cause.Message)"
         if ($cause -is [Security.Authentication.AuthenticationException]) {
             $text += ' Check that the certificate is for this host, and give its CA with Connect-Parley -CAFile.'
+        } elseif ($Method -ne 'GET') {
+            $text += ' The change may have been made.'
         }
         throw (New-Failure NoAnswer $text)
     }

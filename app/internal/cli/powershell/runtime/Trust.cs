@@ -41,7 +41,8 @@ namespace Parley
                 return false;
             }
             // The chain is sound, but may end anywhere.
-            string root = Convert.ToBase64String(chain.ChainElements[chain.ChainElements.Count - 1].Certificate.RawData);
+            X509Certificate2 last = chain.ChainElements[chain.ChainElements.Count - 1].Certificate;
+            string root = Convert.ToBase64String(last.RawData);
             return Array.Exists(authorities, authority => Convert.ToBase64String(authority.RawData) == root);
         }
     }

@@ -20,6 +20,7 @@ Fails not_found { Get-CsPersistentChatRoom Missing }
 Fails unauthenticated { Connect-Parley $env:SERVER -Token "${token}x" -CAFile $ca }
 Fails 'not an admin token' { Connect-Parley $env:SERVER -Token "$token`nmore" -CAFile $ca }
 Fails 'does not exist' { Connect-Parley $env:SERVER -TokenFile $token }
+Fails 'does not exist' { Connect-Parley $env:SERVER $token }
 Fails 'https://HOST' { Connect-Parley "https://admin:$token@127.0.0.1" -Token $secret }
 $Error | Format-List * -Force | Out-String -Width 1000
 $Error.Exception | Format-List * -Force | Out-String -Width 1000

@@ -28,6 +28,7 @@ Fails 'is empty' { Remove-CsPersistentChatMessage -Identity Lobby -UserUri $null
 Fails 'is empty' { Remove-CsPersistentChatMessage -Identity Lobby -UserUri @() }
 Fails 'is empty' { Remove-CsPersistentChatMessage -Identity Lobby -Filter ' ' }
 Fails 'is empty' { Set-CsPersistentChatPolicy -Identity '' -EnablePersistentChat $false }
+Fails 'is null' { $null | Set-CsPersistentChatPolicy -EnablePersistentChat $false }
 Fails 'Add, Remove and Replace' { Set-CsPersistentChatRoom Lobby -Members @{ Ad = 'bob' } }
 Fails 'InputObjectNotBound' { Get-CsPersistentChatCategory | Remove-CsPersistentChatRoom }
 

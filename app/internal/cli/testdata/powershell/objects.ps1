@@ -45,11 +45,36 @@ Same 'Service:PersistentChatServer:chat.test|Ours|26|True' ($stored.Identity, $s
 $stored | Remove-CsPersistentChatComplianceConfiguration
 Same 'Global' (Get-CsPersistentChatComplianceConfiguration).Identity
 
+# A saved configuration can be restored.
+Get-CsPersistentChatConfiguration | Export-Clixml "$env:WORK/saved.xml"
+Set-CsPersistentChatConfiguration -DefaultChatHistory 7 -RoomManagementUrl https://rooms.test/
+Import-Clixml "$env:WORK/saved.xml" | Set-CsPersistentChatConfiguration
+Remove-Item "$env:WORK/saved.xml"
+Same '30|True' (Get-CsPersistentChatConfiguration |
+        ForEach-Object { $_.DefaultChatHistory, ($null -eq $_.RoomManagementUrl) })
+Fails 'lacks the properties' { Get-CsPersistentChatConfiguration | Set-CsPersistentChatPolicy -Description Wrong }
+
+# Dates are read in the user's culture. The messages are from 14 November 2023.
+& {
+    $affected = @{ 'en-US' = 2; 'en-GB' = 0 }
+    $before = [cultureinfo]::CurrentCulture
+    foreach ($culture in $affected.Keys) {
+        [cultureinfo]::CurrentCulture = $culture
+        $said = Clear-CsPersistentChatRoom Lobby -EndDate '12/1/2023' -WhatIf 6>&1
+        Same "What if: this affects $($affected[$culture]) messages." $said
+    }
+    [cultureinfo]::CurrentCulture = $before
+}
+Fails 'is not a date' { Clear-CsPersistentChatRoom Lobby -EndDate 2026 -Confirm:$false }
+
 # Users, and a pipeline that goes on after an error.
 Same Tag:staff (New-CsPersistentChatPolicy Staff -EnablePersistentChat $true).Identity
 $users = 'nobody', '* Lee', [pscustomobject] @{ SipAddress = 'sip:bob@contoso.test' }
 $granted = $users | Grant-CsPersistentChatPolicy -PolicyName Staff -PassThru -ErrorAction SilentlyContinue
 Same 'sip:alice@contoso.test|sip:bob@contoso.test|staff|staff' ($granted.SipAddress + $granted.PersistentChatPolicy)
+Fails 'no logon names' { Grant-CsPersistentChatPolicy contoso\bob Staff }
+Fails NonInteractive { Remove-CsPersistentChatPolicy Staff }
+Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm }
 Same '' (New-CsPersistentChatEndpoint -SipAddress sip:old@contoso.test -DisplayName 'Old chat')
 Same sip:old@contoso.test (Get-CsPersistentChatEndpoint 'Old chat').SipAddress
 

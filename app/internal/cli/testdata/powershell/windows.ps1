@@ -28,7 +28,7 @@ foreach ($call in Find Command | Where-Object { $_.GetCommandName() -and $_.GetC
 function Get-FrameworkName($Node) {
     $type = $Node.TypeName.GetReflectionType()
     if ($type -and $type.Assembly -ne [psobject].Assembly -and $type.Namespace -ne 'Parley') {
-        "$type" -replace '`1\[(.*)\]', '<$1>'
+        $type.ToString() -replace '`1\[(.*)\]', '<$1>'
     }
 }
 $uses = foreach ($node in @(Find TypeExpression) + @(Find TypeConstraint)) {
