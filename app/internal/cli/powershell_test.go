@@ -177,7 +177,7 @@ func TestPowerShellLeavesTheEventsOfTheCommands(t *testing.T) {
 	needPrograms(t, "pwsh")
 	byCmdlets, byCommands := newWorkstation(t), newWorkstation(t)
 	cmdlets, commands := pairsOf(byCmdlets.read(sameEvents))
-	byCmdlets.run("Set-Location $env:WORK\n" + strings.Join(cmdlets, ""))
+	byCmdlets.run("Set-Location $env:WORK\n$WarningPreference = 'SilentlyContinue'\n" + strings.Join(cmdlets, ""))
 	for _, command := range commands {
 		before := byCommands.pool.State().Offset()
 		for i := range command {

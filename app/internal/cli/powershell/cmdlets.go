@@ -5,6 +5,7 @@ type Cmdlet struct {
 	Name    string
 	Command string // the command of parley that does the same
 
+	synopsis   string         // if that of the command does not fit
 	params     string         // without -WhatIf and -Confirm, which every change has
 	required   string         // besides those that the command requires
 	positional string         // besides -Identity and -Instance, which come first
@@ -59,8 +60,9 @@ var Cmdlets = []Cmdlet{
 	{Name: "Clear" + room, Command: "room clear", params: "Identity Instance EndDate", required: "EndDate",
 		sets: identityOrInstance, asks: true},
 	{Name: "Remove-CsPersistentChatMessage", Command: "message rm", required: "Remove",
-		params: "Identity Remove ReplaceMessage Filter MatchClause CaseSensitive StartDate EndDate UserUri",
-		sets:   []set{{"Replace", "ReplaceMessage"}, {"Remove", "Remove"}}},
+		synopsis: "Replace or remove messages of a room",
+		params:   "Identity Remove ReplaceMessage Filter MatchClause CaseSensitive StartDate EndDate UserUri",
+		sets:     []set{{"Replace", "ReplaceMessage"}, {"Remove", "Remove"}}},
 	{Name: "Test-CsPersistentChatMessage", Command: "test message", positional: "TargetFqdn",
 		params: "TargetFqdn SenderSipAddress ReceiverSipAddress SenderCredential ReceiverCredential Authentication " +
 			"ChatRoomUri RegistrarPort Setup TestUser1SipAddress TestUser2SipAddress OutLoggerVariable " +
@@ -115,8 +117,7 @@ var Cmdlets = []Cmdlet{
 		sets: identityOrInstance},
 	{Name: "Get" + policy, Command: "policy get", params: "Identity Filter LocalStore Tenant",
 		sets: identityOrFilter, uses: filtersIdentities},
-	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity",
-		run: "Remove-Policy"},
+	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity"},
 	{Name: "Grant" + policy, Command: "policy grant", params: "Identity PolicyName DomainController PassThru",
 		required: "Identity", positional: "PolicyName", piped: "Identity", run: "Grant-Policy",
 		uses: map[string]use{"Identity": handled("object", "a user's SIP address or display name (* is a wildcard); "+
@@ -124,7 +125,8 @@ var Cmdlets = []Cmdlet{
 			"or an object with a SipAddress, DistinguishedName or Identity")}},
 
 	{Name: "Get" + state, Command: "pool get", params: "Identity Filter LocalStore", sets: identityOrFilter,
-		uses: map[string]use{"Identity": poolName, "Filter": filtersIdentities["Filter"]}},
+		synopsis: "Show the state of the pool, which is Normal if it answers",
+		uses:     map[string]use{"Identity": poolName, "Filter": filtersIdentities["Filter"]}},
 	{Name: "Set" + state, Command: "pool transfer", params: "Identity Instance PoolState Force",
 		sets: identityOrInstance, run: "Set-State",
 		uses: map[string]use{"Identity": poolName, "PoolState": handled("string", "only Normal is possible")}},

@@ -1,6 +1,7 @@
 package powershell
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -12,7 +13,8 @@ import (
 func writeFunction(out *strings.Builder, r *request) {
 	c := r.cmdlet
 	var declarations []string
-	fmt.Fprintf(out, "function %s {\n    <#\n    .SYNOPSIS\n    %s\n", c.Name, r.sentence(r.synopsis()))
+	synopsis := r.sentence(cmp.Or(c.synopsis, r.verb.Short))
+	fmt.Fprintf(out, "function %s {\n    <#\n    .SYNOPSIS\n    %s\n", c.Name, synopsis)
 	fmt.Fprintf(out, "    .DESCRIPTION\n    The command line has this as `parley %s`.\n", c.Command)
 	if r.verb.Right != "" {
 		fmt.Fprintf(out, "    Needs %s.\n", roles.Required(r.verb.Right))
@@ -29,13 +31,6 @@ func writeFunction(out *strings.Builder, r *request) {
 		return
 	}
 	out.WriteString("    process { Invoke-Cmdlet $PSCmdlet $PSBoundParameters }\n}\n\n")
-}
-
-func (r *request) synopsis() string {
-	if r.cmdlet.Name == "Get"+state {
-		return "Show the state of the pool, which is Normal if it answers"
-	}
-	return r.verb.Short
 }
 
 var optionInHelp = regexp.MustCompile(`--[a-z-]+`)
@@ -73,7 +68,7 @@ func (r *request) binding() string {
 // declaration returns a parameter with its attributes.
 func (r *request) declaration(p *parameter) string {
 	attributes := "[Parameter(" + strings.Join(r.parameterArguments(p), ", ") + ")]"
-	if p.required && p.Role == roleField && !p.Selects && p.RefersTo == "" {
+	if p.required && p.Role == roleField && !p.Selects {
 		attributes += "[AllowNull()][AllowEmptyString()][AllowEmptyCollection()]"
 	}
 	if p.values != nil {

@@ -67,6 +67,8 @@ var helps = map[string]string{
 	"StartDate":           "only messages posted at this local time or later",
 	"EndDate":             "only messages posted at this local time or earlier; a text without a time includes that day",
 	"Disabled":            "whether the room is disabled",
+	"Privacy":             "who can join: Open is for all whom the category allows; Secret also hides the room",
+	"PolicyName":          "the name of a policy without Tag:, or $null for none",
 	"UserUri":             "only messages by these authors",
 	"RunInterval":         "time between two deliveries to the directory, 1 minute to 30 days",
 	"AdapterType":         "lyncxml, or the .NET type name of Microsoft's XML adapter",
@@ -107,7 +109,7 @@ func parameterOf(c *Cmdlet, verb *verbs.Verb, name string) (parameter, error) {
 	})
 	switch {
 	case c.lacks != "":
-		special = refused("object", c.lacks)
+		special = refused("object", "the cmdlet is not supported")
 		if name == "Force" {
 			special.typ = "switch"
 		}
@@ -157,7 +159,9 @@ func (p parameter) withOption(verb *verbs.Verb, o *verbs.Option) (parameter, err
 	case o.Value == "DURATION":
 		p.typ, p.Kind = "timespan", "span"
 	case o.Kind == verbs.List:
-		p.help = "the " + p.help + ": @{Add=...}, @{Remove=...}, a whole list, or $null for none"
+		p.help = "the " + p.help + ": @{Add=...}, @{Remove=...}, or a whole list"
+	case p.name == "Filter" && verb.Words == "room get":
+		p.help += ", or that pass one comparison, such as {Name -like 'Sales*'}"
 	}
 	if verb.Arg == verbs.Fresh && p.Kind != "text" {
 		p.Default = o.Default

@@ -64,6 +64,8 @@ func requestOf(c *Cmdlet) (request, error) {
 		r.Run = "Get-Objects"
 	case verb.Arg == verbs.Fresh:
 		r.Run = "Add-Object"
+	case verb.Method == http.MethodDelete && objectTypes[r.Type].Naming == byScope:
+		r.Run = "Remove-Settings"
 	default:
 		r.Run = "Edit-Object"
 	}

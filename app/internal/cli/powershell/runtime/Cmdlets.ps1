@@ -176,9 +176,14 @@ function Save-Settings($Cmdlet, $Request, [hashtable] $Values) {
     }
 }
 
-function Remove-Policy($Cmdlet, $Request, [hashtable] $Values) {
-    $policy = Invoke-Api GET $Request.Path @{ in_path = Resolve-Scope $Values['Identity'] }
-    if (-not $Values['Force'] -and ($policy.granted -or $policy.granted_groups -or $policy.granted_units)) {
+# Removes a policy or a configuration. The global one is reset, unless it was never set.
+function Remove-Settings($Cmdlet, $Request, [hashtable] $Values) {
+    $stored = Invoke-Api GET $Request.Path @{ in_path = Resolve-Scope $Values['Identity'] }
+    if ($Request.Type -eq 'policy' -and $stored.identity -eq 'global') {
+        Write-Warning 'By default, the global policy of parley allows chat. To forbid chat, set that policy.'
+    }
+    if (-not $stored.revision) { return }
+    if (-not $Values['Force'] -and ($stored.granted -or $stored.granted_groups -or $stored.granted_units)) {
         Write-Warning "The policy '$($Values['Identity'])' is granted. -Force removes it without a question."
         if (-not $WhatIfPreference -and -not $Cmdlet.ShouldContinue('Remove the granted policy?', 'Confirm')) { return }
         $Values['Force'] = $true

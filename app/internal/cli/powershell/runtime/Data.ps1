@@ -93,9 +93,10 @@ function Send-Import([string] $Path, [hashtable] $Query, [IO.Stream] $Content) {
     if ($result.pass -or $null -eq $result.rows) {
         throw (New-Failure NoAnswer 'The import ended without a result. Repeat it to complete it.')
     }
-    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused + $result.unconfirmed) {
+    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused) {
         if ($warning) { Write-Warning $warning }
     }
+    Write-Unconfirmed $result.unconfirmed
     foreach ($note in $result.notes) { Write-Warning "$($note.what) ($($note.count) in all): $($note.reason)" }
     $result
 }

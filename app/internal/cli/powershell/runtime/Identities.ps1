@@ -58,7 +58,7 @@ function Resolve-Grantee($Who) {
     $name = [string] ($Who.SipAddress, $Who.DistinguishedName, $Who.Identity, $Who |
             Where-Object { $_ } | Select-Object -First 1)
     if ($name -match '^OU=') { return @{ Field = 'units'; Name = $name } }
-    if ($name -match '^group:') { return @{ Field = 'groups'; Name = $name } }
+    if ($name -match '^group:(.+)') { return @{ Field = 'groups'; Name = $Matches[1] } }
     if ($name -match '^CN=') {
         $user = Invoke-Api GET '/users' | Where-Object { $_.distinguished_name -eq $name }
         if ($user) { return @{ Field = 'users'; Name = $user.user } }

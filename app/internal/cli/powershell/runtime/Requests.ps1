@@ -111,9 +111,12 @@ function Open-Response([string] $Method, [string] $Path, [hashtable] $Query, $Co
         throw (New-Failure NoAnswer "The status $status is not an answer of the admin API. Check -Server.")
     }
     foreach ($warning in $response.Headers.GetValues('Parley-Warning')) { Write-Warning $warning }
-    $behind = $response.Headers.Get('Parley-Unconfirmed')
-    if ($behind) { Write-Warning "The change is made, but some nodes do not show it yet: $behind" }
+    Write-Unconfirmed $response.Headers.Get('Parley-Unconfirmed')
     $response
+}
+
+function Write-Unconfirmed([string] $Nodes) {
+    if ($Nodes) { Write-Warning "The change is made, but some nodes do not show it yet: $Nodes" }
 }
 
 # Sends a request in JSON, and returns the object or the objects of the answer.

@@ -42,6 +42,11 @@ Fails NotSupported { Set-CsPersistentChatComplianceConfiguration -AdapterType 'V
 Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -like 'a*' -or Name -like 'b*' } }
 Fails 'parley test message' { Test-CsPersistentChatMessage chat.test }
 
+# The global settings have their defaults already.
+Warns 'allows chat' { Get-CsPersistentChatPolicy | Remove-CsPersistentChatPolicy }
+Remove-CsPersistentChatConfiguration global
+Remove-CsPersistentChatComplianceConfiguration global
+
 # -WhatIf, also that of the calling script, and -Confirm.
 function Remove-Everything {
     [CmdletBinding(SupportsShouldProcess)] param()
