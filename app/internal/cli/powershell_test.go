@@ -33,12 +33,17 @@ func newWorkstation(t *testing.T) *workstation {
 	parley(t, 0, "powershell", w.dir)
 	parley(t, 0, "pool", "init", "--dir", w.path("pool"), "--nodes", "1")
 	fill(t, w.pool)
-	w.pool.Nodes = []admin.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
 	w.server = serveAPI(t, w.path("pool"), w.pool)
 	w.parley("user", "set", "alice", "--display-name", "Alice Lee")
 	w.parley("ou", "new", "Ulm")
 	w.parley("group", "new", "Traders")
 	return w
+}
+
+func (w *workstation) addNode(id event.NodeID) {
+	w.pool.Nodes = append(w.pool.Nodes, admin.Member{ID: id, State: admin.StateVoter})
+	node := chat.Origin{By: event.NodePrincipal(id), Node: id, Trusted: true}
+	w.pool.Must(w.T, node, &chat.StartNode{Version: "test"})
 }
 
 func (w *workstation) path(name string) string { return filepath.Join(w.dir, name) }
@@ -112,7 +117,8 @@ func TestPowerShellGuards(t *testing.T) {
 	before := w.pool.State().Offset()
 
 	w.run("testdata/powershell/guards.ps1", "DIRECT="+string(direct))
-	if added := w.pool.State().Offset() - before; added != 1 || !strings.Contains(w.parley("approval", "list"), "tidy up") {
+	added := w.pool.State().Offset() - before
+	if added != 1 || !strings.Contains(w.parley("approval", "list"), "tidy up") {
 		t.Errorf("%d events, want only the request for approval:\n%s", added, w.parley("log", "dump"))
 	}
 }
@@ -170,12 +176,14 @@ func pairsOf(text string) (cmdlets []string, commands [][]string) {
 }
 
 // ofOneRequest matches what differs between two equal requests.
-var ofOneRequest = regexp.MustCompile(`"(command|hash|key)":"[^"]*"`)
+var ofOneRequest = regexp.MustCompile(`"(command|chain)":"[^"]*"`)
 
 func TestPowerShellLeavesTheEventsOfTheCommands(t *testing.T) {
 	suite.Long(t)
 	needPrograms(t, "pwsh")
 	byCmdlets, byCommands := newWorkstation(t), newWorkstation(t)
+	byCmdlets.addNode("n2")
+	byCommands.addNode("n2")
 	cmdlets, commands := pairsOf(byCmdlets.read(sameEvents))
 	byCmdlets.run("Set-Location $env:WORK\n$WarningPreference = 'SilentlyContinue'\n" + strings.Join(cmdlets, ""))
 	for _, command := range commands {

@@ -22,16 +22,39 @@ function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $PipedBytes) {
         if ($request.Parameters.$name) { $values[$name] = $Bound[$name] }
     }
     if ($PipedBytes.Count -gt 1) { $values['ByteInput'] = [byte[]] @($PipedBytes | ForEach-Object { $_ }) }
+    $mark = Get-ErrorMark $Cmdlet $Bound['ErrorVariable']
+    $results = @()
+    $failure = $null
     try {
         if ($request.Lacks) { throw (New-Failure NotSupported $request.Lacks) }
         if (-not $Connection) { throw (New-Failure NotConnected 'Run Connect-Parley first.') }
         Assert-Parameters $request $values
         $results = @(& $request.Run $Cmdlet $request $values)
     } catch {
-        $Cmdlet.WriteError((ConvertTo-CmdletError $_ (Get-Target $request $values)))
-        return
+        $failure = ConvertTo-CmdletError $_ (Get-Target $request $values)
     }
+    Remove-CaughtErrors $mark
+    if ($failure) { $Cmdlet.WriteError($failure) }
     $results # outside of try, which would catch the errors of later commands in the pipeline
+}
+
+# Returns how far $Error and the variable of -ErrorVariable are filled.
+function Get-ErrorMark($Cmdlet, [string] $Variable) {
+    $mark = @{}
+    if ($global:Error.Count) { $mark.Newest = $global:Error[0] }
+    if ($Variable) {
+        $mark.List = $Cmdlet.GetVariableValue($Variable.TrimStart('+'))
+        $mark.Filled = $mark.List.Count
+    }
+    $mark
+}
+
+# PowerShell also records the exceptions that the module has caught. A script expects one error for each failure.
+function Remove-CaughtErrors($Mark) {
+    while ($global:Error.Count -and -not [object]::ReferenceEquals($global:Error[0], $Mark.Newest)) {
+        $global:Error.RemoveAt(0)
+    }
+    if ($Mark.List) { $Mark.List.RemoveRange($Mark.Filled, $Mark.List.Count - $Mark.Filled) }
 }
 
 # Returns how the user has named the object.

@@ -10,6 +10,7 @@ function ConvertTo-Object([string] $TypeName, $Answer, [bool] $AsObject) {
     }
     if ($type.Naming -eq 'pool') { $properties.PoolState = 'Normal' }
     $object = [pscustomobject] $properties
+    $object.PSObject.Methods.Add([psscriptmethod]::new('ToString', { $this.Identity })) # to pass it as a name
     if ($type.Naming -eq 'name') {
         $origin = @{ Pool = $Connection.PoolNames[0]; Id = $Answer.id; AsObject = $AsObject }
         $origin.Saved = Copy-Properties $object

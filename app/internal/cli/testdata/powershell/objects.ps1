@@ -75,6 +75,13 @@ Same 'sip:alice@contoso.test|sip:bob@contoso.test|staff|staff' ($granted.SipAddr
 Fails 'no logon names' { Grant-CsPersistentChatPolicy contoso\bob Staff }
 Fails NonInteractive { Remove-CsPersistentChatPolicy Staff }
 Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm }
+$Error.Clear()
+foreach ($name in 'Gone', 'Lobby', 'Lost') {
+    $null = Get-CsPersistentChatRoom $name -ErrorAction SilentlyContinue -ErrorVariable +failures
+}
+Same 'there is no room "Gone"|there is no room "Lost"' $failures
+Same 'there is no room "Lost"|there is no room "Gone"' $Error
+Same 'Lobby|Stage' (Get-CsPersistentChatRoom -Category $general).Name
 Same '' (New-CsPersistentChatEndpoint -SipAddress sip:old@contoso.test -DisplayName 'Old chat')
 Same sip:old@contoso.test (Get-CsPersistentChatEndpoint 'Old chat').SipAddress
 
