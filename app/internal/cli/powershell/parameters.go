@@ -156,6 +156,8 @@ func (p parameter) withOption(verb *verbs.Verb, o *verbs.Option) (parameter, err
 		p.Kind = "end"
 	case p.name == "ResultSize":
 		p.typ, p.Kind = "string", "size"
+	case o.Values != nil:
+		p.Kind = "word"
 	case o.Value == "DURATION":
 		p.typ, p.Kind = "timespan", "span"
 	case o.Kind == verbs.List:

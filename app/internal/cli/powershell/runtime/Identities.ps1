@@ -4,14 +4,14 @@
 function Resolve-Identity([string] $TypeName, [string] $Identity) {
     $type = $Tables.Types.$TypeName
     switch ($type.Naming) {
-        name { Resolve-Name $type $Identity }
+        name { (Find-Named $type $Identity).id }
         scope { Resolve-Scope $Identity }
         address { Resolve-Endpoint $Identity }
     }
 }
 
-# Returns the GUID for NAME or POOL\NAME. The name itself may contain backslashes.
-function Resolve-Name($Type, [string] $Identity) {
+# Returns the answer for NAME or POOL\NAME. The name itself may contain backslashes.
+function Find-Named($Type, [string] $Identity) {
     $pool, $name = $Identity -split '\\', 2
     $isQualified = $name -and (Test-PoolName $pool)
     $asked = if ($isQualified -and -not $name.Contains('\')) { $name } else { $Identity }
@@ -23,7 +23,7 @@ function Resolve-Name($Type, [string] $Identity) {
     if ($found.direct) {
         throw (New-Failure not_found "'$Identity' is a direct conversation or a person's notes, not a chat room.")
     }
-    $found.id
+    $found
 }
 
 # Returns a scope as the admin API writes it.

@@ -36,11 +36,15 @@ function ConvertTo-Message($Request, [hashtable] $Values) {
 
 # The casts also remove the wrappers that Windows PowerShell would write into the JSON.
 function ConvertTo-Field($Parameter, $Value, [bool] $AsObject) {
-    if ($Parameter.RefersTo -and "$Value") {
-        $Value = foreach ($name in $Value) { Resolve-Identity $Parameter.RefersTo $name }
+    if ($Parameter.RefersTo -and $Parameter.Kind -eq 'texts') { # by name, because the audit log quotes the query
+        $type = $Tables.Types.($Parameter.RefersTo)
+        $Value = foreach ($name in $Value) { (Find-Named $type $name).($type.NameField) }
+    } elseif ($Parameter.RefersTo -and "$Value") {
+        $Value = Resolve-Identity $Parameter.RefersTo $Value
     }
     switch ($Parameter.Kind) {
         text { [string] $Value }
+        word { "$Value".ToLowerInvariant() }
         texts { , [string[]] $Value }
         bool { [bool]::Parse("$Value") -xor $Parameter.Inverse }
         number { [long]::Parse("$Value") }
@@ -59,7 +63,7 @@ function ConvertTo-ResultSize([string] $Value) {
 }
 
 function Format-Time([datetime] $Time) {
-    $Time.ToUniversalTime().ToString('o')
+    $Time.ToUniversalTime().ToString('o').Replace('.0000000', '')
 }
 
 # Compiled cmdlets, such as Microsoft's, read a text in the user's culture. A cast would always read the month first.

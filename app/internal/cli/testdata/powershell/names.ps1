@@ -9,6 +9,9 @@ foreach ($name in $names) {
     $room = Get-CsPersistentChatRoom -Category $category.Identity
     Same "$name|$name|$name|Open" ($room.Name, $room.Description, $room.Category, $room.Privacy)
     if ($name -notlike 'chat.test*') { Same $name (Get-CsPersistentChatRoom $name).Name }
+    $export = Export-CsPersistentChatData -DBInstance sql.test -AsBytes -Scope $category.Identity
+    $rows = [Text.Encoding]::UTF8.GetString($export).Trim().Split("`n")
+    Same 1 @($rows -match '"row":"room"').Count
     Remove-CsPersistentChatRoom $room.Identity
     $category | Remove-CsPersistentChatCategory
 }
