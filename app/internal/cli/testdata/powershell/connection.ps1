@@ -24,3 +24,5 @@ Fails 'does not exist' { Connect-Parley $env:SERVER $token }
 Fails 'https://HOST' { Connect-Parley "https://admin:$token@127.0.0.1" -Token $secret }
 $Error | Format-List * -Force | Out-String -Width 1000
 $Error.Exception | Format-List * -Force | Out-String -Width 1000
+Get-Error -Newest 100 | Out-String -Width 1000
+$Error.InvocationInfo | ForEach-Object { $_.BoundParameters } | Out-String -Width 1000
