@@ -130,7 +130,8 @@ func TestPowerShellChecksTheServerAndHidesTheToken(t *testing.T) {
 	parley(t, 0, "pool", "init", "--dir", w.path("other"), "--nodes", "1")
 	said := w.run("testdata/powershell/connection.ps1", "SERVER_WITH_OTHER_NAME="+w.relayAt("127.0.0.2:0"))
 	token := strings.TrimSpace(w.read(w.path("pool/admin.token")))
-	if strings.Contains(said, token) || !strings.Contains(said, "VERBOSE: GET") || !strings.Contains(said, "StackTrace") {
+	isComplete := strings.Contains(said, "VERBOSE: GET") && strings.Contains(said, "StackTrace")
+	if strings.Contains(said, token) || !isComplete {
 		t.Errorf("the output has the token, or lacks requests or errors:\n%s", said)
 	}
 }

@@ -91,8 +91,8 @@ func TestRuntimeHasShortLines(t *testing.T) {
 
 func TestOnlyAdaptersThatArchiveAreAccepted(t *testing.T) {
 	accepted := regexp.MustCompile("(?i)" + limits["AdapterType"].Pattern)
-	for _, name := range []string{"lyncxml", "LyncXML,x", "Microsoft.Rtc.Compliance.XmlAdapter,compliance", "XmlAdapter",
-		"Vendor.Adapter", "Vendor.Adapter,XmlAdapter", "XmlAdapter2", "jsonl", "mylyncxml"} {
+	for _, name := range []string{"lyncxml", "LyncXML,x", "Microsoft.Rtc.Compliance.XmlAdapter,compliance",
+		"XmlAdapter", "Vendor.Adapter", "Vendor.Adapter,XmlAdapter", "XmlAdapter2", "jsonl", "mylyncxml"} {
 		_, archives := chat.ArchivingOf(&event.ComplianceInfo{AdapterType: name, OutputDirectory: "/archive"})
 		if accepted.MatchString(name) != archives {
 			t.Errorf("%s archives: %v", name, archives)

@@ -65,7 +65,7 @@ var limits = map[string]*limit{
 // helps replace those of options that are written for a shell.
 var helps = map[string]string{
 	"StartDate":           "only messages posted at this local time or later",
-	"EndDate":             "only messages posted at this local time or earlier; a text without a time includes that day",
+	"EndDate":             "only messages posted until this local time; a text without a time includes that day",
 	"Disabled":            "whether the room is disabled",
 	"Privacy":             "who can join: Open is for all whom the category allows; Secret also hides the room",
 	"PolicyName":          "the name of a policy without Tag:, or $null for none",

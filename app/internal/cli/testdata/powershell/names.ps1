@@ -1,6 +1,7 @@
 # Names are text.
-$names = 'Bob''s "room"', '$(throw) $env:HOME', '[a-z]*', 'a/b', 'x\Lobby', 'chat.test\Lobby2', '..', '-', '50% + #1?&=;',
-    "Gr$([char] 0xfc)$([char] 0xdf)e $([char] 0x65e5)", '2026-01-31T08:15:00Z', 'a, b', 'https://example.com/x', '`n'
+$names = 'Bob''s "room"', '$(throw) $env:HOME', '[a-z]*', 'a/b', 'x\Lobby', 'chat.test\Lobby2', '..', '-',
+    '50% + #1?&=;', "Gr$([char] 0xfc)$([char] 0xdf)e $([char] 0x65e5)", '2026-01-31T08:15:00Z',
+    'a, b', 'https://example.com/x', '`n'
 foreach ($name in $names) {
     $category = New-CsPersistentChatCategory -Name $name
     $made = New-CsPersistentChatRoom -Name $name -Category $category.Identity -Description $name
