@@ -171,6 +171,16 @@ func TestAccessEndsWithThePolicyOfAGroup(t *testing.T) {
 	}
 }
 
+func TestAnOwnPolicyStillComesFirstAfterARename(t *testing.T) {
+	a := newArrival(t)
+	a.run("on:bob join:team off:team")
+	a.must(admin, &IssueToken{Admin: a.bob, SHA256: make([]byte, 32)})
+	a.run("rename:rob@branch.test")
+	if tokens := rules.Count(a.s.AdminTokens()); tokens != 1 || !a.s.Enabled(a.bob) {
+		t.Errorf("%d tokens are left; may chat: %t", tokens, a.s.Enabled(a.bob))
+	}
+}
+
 func TestTokensEndWithARenameIntoAForbiddenUnit(t *testing.T) {
 	a := newArrival(t)
 	a.run("off:desk")

@@ -2868,21 +2868,39 @@ components:
       type: object
     GrantPolicy:
       properties:
+        groups:
+          description: the policy applies to their members, at any depth
+          items:
+            type: string
+          type: array
         policy:
-          description: name of a policy for users; null revokes the users' grants
+          description: name of a policy for users; null revokes the grants
           type: string
+        units:
+          description: organisational units; the policy applies to the users in and below them
+          items:
+            type: string
+          type: array
         users:
-          description: at least one
+          description: at least one user, group or unit is required
           items:
             type: string
           type: array
       type: object
     Granted:
       properties:
+        groups:
+          items:
+            type: string
+          type: array
         offset:
           type: integer
         policy:
           type: string
+        units:
+          items:
+            type: string
+          type: array
         users:
           items:
             type: string
@@ -2922,6 +2940,9 @@ components:
               - $ref: '#/components/schemas/WhoObject'
           type: array
         name:
+          type: string
+        policy:
+          description: chat policy that is granted to the group
           type: string
         revision:
           type: integer
@@ -4388,6 +4409,16 @@ components:
         granted:
           description: users to whom it is granted
           type: integer
+        granted_groups:
+          description: names of the groups to which it is granted
+          items:
+            type: string
+          type: array
+        granted_units:
+          description: distinguished names of the units to which it is granted
+          items:
+            type: string
+          type: array
         identity:
           type: string
         revision:
@@ -6194,6 +6225,9 @@ components:
         parent:
           description: 'distinguished name of the parent; empty: the top'
           type: string
+        policy:
+          description: chat policy that is granted to the unit
+          type: string
         revision:
           type: integer
         unit:
@@ -6317,6 +6351,12 @@ components:
           items:
             type: string
           type: array
+        effective_policy:
+          description: 'chat policy that applies to the user; empty: none'
+          type: string
+        effective_policy_reason:
+          description: 'for people: why that policy applies'
+          type: string
         email:
           type: string
         enable_persistent_chat:
@@ -11181,7 +11221,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Remove a group that no category refers to
+      summary: Remove a group that has no policy, and that no category refers to
       x-right: user.change
       x-roles:
         - administrator
@@ -12843,7 +12883,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: remove it even if it is granted to users
+        - description: remove it even if it is granted
           in: query
           name: force
           schema:
@@ -12954,7 +12994,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Grant a policy to users, to all of them or none
+      summary: Grant a policy to users, groups and organisational units, to all of them or none
       x-right: policy.grant
       x-roles:
         - administrator
@@ -14922,7 +14962,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Remove an empty organisational unit that no category refers to
+      summary: Remove an empty organisational unit that has no policy, and that no category refers to
       x-right: user.change
       x-roles:
         - administrator

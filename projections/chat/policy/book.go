@@ -287,7 +287,7 @@ func (b *Book) Fold(ev event.Event, at event.Offset, save table.Saver) (known bo
 			return true, fmt.Errorf("there is no policy of scope %q", v.Scope)
 		}
 		for _, p := range v.GroupsAndUnits {
-			if !directory.IsCollective(p) || !b.dir.Exists(p) {
+			if b.dir == nil || !directory.IsCollective(p) || !b.dir.Exists(p) {
 				return true, fmt.Errorf("there is no group or unit %s", p)
 			}
 		}

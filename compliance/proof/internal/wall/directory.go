@@ -293,11 +293,11 @@ func (d *directory) allowedByGroups(a *account) (allows, granted bool) {
 		return false, false
 	}
 	for p := range d.above(a) {
-		if scope, ok := d.grants[p]; ok && !d.policies[scope] {
+		scope, ok := d.grants[p]
+		if ok && !d.policies[scope] {
 			return false, true
-		} else if ok {
-			granted = true
 		}
+		granted = granted || ok
 	}
 	return granted, granted
 }
