@@ -210,17 +210,26 @@ func TestWhoLosesTheRoom(t *testing.T) {
 		for _, e := range changes {
 			do("", "admin:root", e)
 		}
-		var want []Session
+		var want, forbidden []Session
+		after := withoutGroups(s, removals)
 		for x := range s.Sessions() {
 			gone := slices.ContainsFunc(removals, func(e event.Event) bool {
 				r, ok := e.(*event.UserRemoved)
 				return ok && r.User == x.User
 			})
-			if gone || !rightsWithout(s, removals, x).Join {
+			if gone || !naiveRights(after, x.Room, x.User).Join {
 				want = append(want, x)
 			}
+			if !after.Policies().Choose(x.User).Allows() {
+				forbidden = append(forbidden, x)
+			}
 		}
-		for way, got := range map[string][]Session{"by users": byUsers.Sessions(), "by rooms": byRooms.Sessions(), "as decided": chosen} {
+		// No room names the policy of a group. WithGroupGrants ends the sessions that it forbids.
+		for way, got := range map[string][]Session{
+			"by users":   byUsers.Sessions(),
+			"by rooms":   slices.Concat(byRooms.Sessions(), forbidden),
+			"as decided": slices.Concat(chosen, forbidden),
+		} {
 			if !maps.Equal(sessionSet(got), sessionSet(want)) {
 				t.Fatalf("world %d, %s: %v lose their room, the reference says %v; effect %+v", n, way, got, want, e)
 			}
@@ -241,8 +250,8 @@ func sessionSet(list []Session) map[Session]bool {
 	return set
 }
 
-// rightsWithout returns the rights in a state without some groups, according to the reference.
-func rightsWithout(s *State, removals []event.Event, x Session) Rights {
+// withoutGroups returns a state without the groups that some events remove.
+func withoutGroups(s *State, removals []event.Event) *State {
 	c := s.Clone()
 	for _, e := range removals {
 		if _, group := e.(*event.GroupRemoved); group {
@@ -251,7 +260,7 @@ func rightsWithout(s *State, removals []event.Event, x Session) Rights {
 			}
 		}
 	}
-	return naiveRights(c, x.Room, x.User)
+	return c
 }
 
 // changePlan makes random valid changes.

@@ -224,11 +224,11 @@ func TestAGroupWithAPolicyIsNotRemoved(t *testing.T) {
 	desk, _ := a.desk.Unit()
 	a.refused(admin, a.step("dissolve:team"), CodeConflict, "D7", a.team)
 	a.refused(admin, &RemoveUnit{ID: desk}, CodeConflict, "D7", a.desk)
-	a.refused(admin, &RemovePolicy{Scope: "user:off"}, CodeConflict, "", a.team)
+	a.refused(admin, &RemovePolicy{Scope: "user:off"}, CodeConflict, "V4", a.team)
 	a.run("off-goes dissolve:team")
 	a.must(admin, &RemoveUnit{ID: desk})
 
 	for _, other := range []event.Principal{a.team, a.bob, Everyone, event.DomainPrincipal(testDomain)} {
-		a.refused(admin, &GrantPolicy{GroupsAndUnits: []event.Principal{other}}, CodeNotFound, "", other)
+		a.refused(admin, &GrantPolicy{GroupsAndUnits: []event.Principal{other}}, CodeNotFound, "V3", other)
 	}
 }

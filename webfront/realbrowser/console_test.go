@@ -212,6 +212,19 @@ func TestConsole(t *testing.T) {
 	shows(`"may_chat":false`, "user", "get", "bob")
 	p.audited(t, "policy_granted", `"kind":"policy_granted","by":"sip:olivia@contoso.test"`).Await(1)
 
+	// The same policy keeps Dave out through his group, until it is revoked.
+	b.click(`//button[.="Grant to groups or units"]`)
+	b.enter(labelled(form, "Groups"), "Contractors"+enterKey+enterKey)
+	b.click(preview + `[.//tr[contains(., "dave@contoso.test")][td="The whole chat"]]//button[@type="submit"]`)
+	b.click(`//section[h2="Groups and units"]//a[.="Contractors"]`)
+	b.find(`//main[.//h1="Contractors"][contains(., "The chat policy leave is granted to it.")]`)
+	b.visit("#/users/dave")
+	b.find(`//main[contains(., "leave: it forbids chat, and is granted to the group Contractors")]`)
+	b.visit("#/policies/user:leave")
+	b.click(`//section[h2="Groups and units"]//button[.="Revoke"]`)
+	b.find(`//section[h2="Groups and units"][contains(., "None yet.")]`)
+	shows(`"may_chat":true`, "user", "get", "dave")
+
 	for _, page := range []string{"#/users", "#/groups", "#/rooms"} {
 		if b.visit(page); !slices.Contains(b.texts("td"), markup) || len(b.texts("main img")) > 0 {
 			t.Errorf("%s does not show the text as it is: %q", page, b.texts("td"))
