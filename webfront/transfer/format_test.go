@@ -510,8 +510,8 @@ func TestGroupOfTheSameName(t *testing.T) {
 	if !errors.As(err, &f) || to.Log.Head() != head {
 		t.Fatalf("%v, %d events", err, to.Log.Head().Offset-head.Offset)
 	}
-	// The group that it is in, and the room that it may enter, depend on it.
-	summary := chat.RowFault{Line: 9, Text: "2 rows from here on cannot be checked without line 8, which is refused"}
+	// The group that it is in, its policy, and the room that it may enter, depend on it.
+	summary := chat.RowFault{Line: 9, Text: "3 rows from here on cannot be checked without line 8, which is refused"}
 	if !strings.Contains(f.Rows[0].Text, `another group, with the id `) || !strings.HasPrefix(f.Text, "1 of ") ||
 		f.Rows[0].Line != 8 || !slices.Equal(f.Rows[1:], []chat.RowFault{summary}) {
 		t.Errorf("%s: %+v", f.Text, f.Rows)

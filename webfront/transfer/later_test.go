@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -37,6 +38,36 @@ func (f firm) recreate(file *bytes.Reader) transfer.Result {
 	return res
 }
 
+// removeGroup revokes the policy of a group, and removes the group.
+func (f firm) removeGroup(name string) {
+	id := f.State().Directory().GroupByName(name).ID
+	f.do(&chat.GrantPolicy{GroupsAndUnits: []event.Principal{event.GroupPrincipal(id)}})
+	f.do(&chat.RemoveGroup{ID: id})
+}
+
+func TestTheGrantsOfGroupsAndUnitsAreImported(t *testing.T) {
+	from, to := newFirm(t), firm{later(t), t}
+	town(t, from.Pool, 0)
+	until := from.State().At() + event.Time(24*time.Hour)
+	from.do(&chat.CreateUser{User: "sip:gus@guest.test", Info: event.UserInfo{Enabled: true, GuestUntil: until}})
+	all := event.GroupPrincipal(from.State().Directory().GroupByName("All").ID)
+	from.do(&chat.SetPolicy{Scope: "user:off", Create: true})
+	from.do(&chat.GrantPolicy{Scope: "user:off", GroupsAndUnits: []event.Principal{all, chat.AllGuests}})
+	from.do(&chat.GrantPolicy{Users: []event.Principal{address("alice"), address("carol")}})
+
+	to.load(file(export(t, from.Pool, transfer.Selection{})))
+	for user, want := range map[event.Principal]event.Scope{
+		address("alice"):     "user:sales", // by her unit
+		address("bob"):       "global",
+		address("carol"):     "user:off", // by a nested group, although her unit allows chat
+		"sip:gus@guest.test": "user:off",
+	} {
+		if got := to.State().Policies().For(user).Scope; got != want {
+			t.Errorf("%s has the policy %s, want %s", user, got, want)
+		}
+	}
+}
+
 func TestRemovedObjectsStayRemoved(t *testing.T) {
 	from, f := newFirm(t), firm{later(t), t}
 	town(t, from.Pool, 0)
@@ -44,7 +75,7 @@ func TestRemovedObjectsStayRemoved(t *testing.T) {
 	f.load(file(lines))
 	lobby, _ := f.State().RoomByName("Lobby")
 	f.do(&chat.RemoveRoom{ID: lobby.ID})
-	f.do(&chat.RemoveGroup{ID: f.State().Directory().GroupByName("Desk").ID})
+	f.removeGroup("Desk")
 	f.do(&chat.RemoveUser{User: address("alice")})
 	res := f.load(file(lines))
 	for _, name := range []string{"Lobby", "Desk", "alice"} {
@@ -65,7 +96,7 @@ func TestOwnExportRestoresRemovedObjects(t *testing.T) {
 	lobby, _ := f.State().RoomByName("Lobby")
 	for range 2 {
 		f.do(&chat.RemoveRoom{ID: lobby.ID})
-		f.do(&chat.RemoveGroup{ID: f.State().Directory().GroupByName("Desk").ID})
+		f.removeGroup("Desk")
 		f.do(&chat.RemoveUser{User: address("alice")})
 		res := f.load(file(lines))
 		for _, name := range []string{"Lobby", "Desk", "alice"} {
