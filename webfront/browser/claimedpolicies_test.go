@@ -52,6 +52,7 @@ func TestLeavingAGroupThatForbidsChatWaits(t *testing.T) {
 	renewed := h.idp.Sign(oidcmock.Claims{"sub": "7", "groups": "b"})
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.WithNewToken = oidcmock.Claims{"id_token": renewed} })
 	h.pass(time.Hour)
+	h.idp.Change(func(b *oidcmock.Behaviour) { b.WithNewToken = nil })
 	h.wantGroups("alice", "b")
 	if !h.State().Ended(accountOf("alice"), 1) {
 		t.Error("a renewal has not ended the access")
