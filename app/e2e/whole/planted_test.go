@@ -75,7 +75,7 @@ var plantedBugs = append([]plantedBug{
 		Name: "an earlier acceptance counts", File: "projections/chat/internal/state/monitoringnotice.go",
 		Is: "accepted.Version != notice.Version", Becomes: "accepted.Version != notice.Version && !BUG",
 	}},
-	{chatPolicyOracle, signInReturns, "site-policy#1", planted.Bug{
+	{chatPolicyOracle, signInReturns, "site-policy#2", planted.Bug{
 		Name: "a move under a policy ends no sign-in", File: "projections/chat/internal/rules/accounts/groupgrants.go",
 		Is: "if d.State.Enabled(was) &&", Becomes: "if !BUG && d.State.Enabled(was) &&",
 	}},
