@@ -92,7 +92,7 @@ func (c *chance) ofDirectory() chat.Command {
 		&chat.ImportFormerAddresses{List: list(event.FormerAddressImported{User: c.person(), Until: 1e18 + 1, ID: c.state.People().ID(c.person())})})
 }
 
-// ofGroupPolicies returns a command about the policies of groups and units, of which one allows chat and one forbids it.
+// ofGroupPolicies returns a command about two policies of groups and units: one allows chat, one forbids it.
 func (c *chance) ofGroupPolicies() chat.Command {
 	scope := pick[event.Scope](c, "", "", "user:allows", "user:forbids")
 	if _, exists := c.state.Policies().Policy(scope); !exists && scope != "" {

@@ -15,7 +15,8 @@ import (
 func (a *API) grantRoutes() []core.Route {
 	return []core.Route{{Method: "POST", Path: "/policies/grant", Right: roles.PolicyGrant,
 		Summary: "Grant a policy to users, groups and organisational units, to all of them or none",
-		In:      GrantPolicy{}, Out: Granted{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.grant)}}
+		In:      GrantPolicy{}, Out: Granted{}, Params: []core.Param{core.WhatIf},
+		Handle: core.WithBody(a.core, a.grant)}}
 }
 
 func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *GrantPolicy) error {

@@ -2877,7 +2877,7 @@ components:
           description: name of a policy for users; null revokes the grants
           type: string
         units:
-          description: organisational units; the policy applies to the users in and below them
+          description: organisational units; the policy applies to users in and below them
           items:
             type: string
           type: array

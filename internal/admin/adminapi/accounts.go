@@ -92,7 +92,7 @@ type GrantPolicy struct {
 	Users  []string `json:"users,omitempty" doc:"at least one user, group or unit is required"`
 	Policy *string  `json:"policy" doc:"name of a policy for users; null revokes the grants"`
 	Groups []string `json:"groups,omitempty" doc:"the policy applies to their members, at any depth"`
-	Units  []string `json:"units,omitempty" doc:"organisational units; the policy applies to the users in and below them"`
+	Units  []string `json:"units,omitempty" doc:"organisational units; the policy applies to users in and below them"`
 }
 
 // Granted is the answer to POST /policies/grant.

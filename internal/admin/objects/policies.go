@@ -113,8 +113,9 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 		Read: roles.PolicyRead, Create: roles.PolicyChange, Change: roles.PolicyChange, Remove: roles.PolicyChange,
 		Lists: "Policies, by scope", Makes: "Create a policy for a scope", Alters: "Change a policy; users who may no longer use persistent chat leave all rooms",
 		Drops:      "Remove a policy; the global one is reset",
-		ListParams: scopeParams, RmParams: []Param{{Name: "force", Kind: "boolean", Doc: "remove it even if it is granted"}},
-		Find: findPolicy,
+		ListParams: scopeParams,
+		RmParams:   []Param{{Name: "force", Kind: "boolean", Doc: "remove it even if it is granted"}},
+		Find:       findPolicy,
 		List: func(_ context.Context, s *chat.State, q url.Values) ([]policy.Policy, error) {
 			return listScoped(q.Get("filter"), s.Policies().Policies(), policyOf(s), func(p policy.Policy) event.Scope { return p.Scope }), nil
 		},

@@ -62,7 +62,8 @@ const (
 		"if an archive feed has delivered a short text, its receipt in the audit log can confirm a guess of that text"
 	archivingHelp   = "A compliance configuration archives all rooms as XML files, as Microsoft's Persistent Chat Server does. Archiving begins once you set the\nadapter type to lyncxml and give an output directory. `parley feed list` then shows the configuration as a feed named \"compliance-configuration\".\nFor other formats, or only some rooms, use `parley feed set`."
 	scopeHelp       = "IDENTITY says where the settings apply: global, site:NAME or pool:DOMAIN (Microsoft's form service:PersistentChatServer:FQDN works too)"
-	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to the users, groups and units to which you assign it with `parley policy grant`."
+	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to " +
+		"the users, groups and units to which you assign it with `parley policy grant`."
 )
 
 // revision is the option of set and of holds that notices changes by others. what is changed.
@@ -531,18 +532,21 @@ func policies() []Verb {
 	out := object{word: "policy", noun: "policy", arg: "IDENTITY", find: "global, site:NAME, pool:DOMAIN or user:NAME", path: "/policies", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.PolicyRead, create: roles.PolicyChange,
 		makes: "Make a policy for the pool, for a site, or for users to whom you grant it", shows: "Show a policy, or all", alters: "Change a policy; the global one if none is named",
-		drops: "Remove a policy; removing the global one resets it to the defaults", question: "Remove policy %s?", dropForce: "remove the policy even if it is granted, and do not ask for confirmation",
+		drops: "Remove a policy; removing the global one resets it to the defaults", question: "Remove policy %s?",
+		dropForce: "remove the policy even if it is granted, and do not ask for confirmation",
 		long: map[string]string{
 			"new": policyScopeHelp,
 			"set": policyScopeHelp + "\nOnly the most specific policy that applies to a user counts; the values of other policies are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
-			"rm":  "To remove a policy that is granted, you must give --force. Its users, groups and units then lose it."},
-		fields: []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false", Help: "allow the users of this policy to use chat rooms"}, description("policy")},
-		onGet:  []Option{globs("policies whose identity matches")},
+			"rm": "To remove a policy that is granted, you must give --force. " +
+				"Its users, groups and units then lose it."},
+		fields: []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false",
+			Help: "allow the users of this policy to use chat rooms"}, description("policy")},
+		onGet: []Option{globs("policies whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"},
 			{"GROUPS", "granted_groups"}, {"UNITS", "granted_units"}, {"DESCRIPTION", "description"}},
 	}.verbs()
-	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity", ArgKey: "users",
-		ArgOr: []string{"group", "unit"},
+	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity",
+		ArgKey: "users", ArgOr: []string{"group", "unit"},
 		Short: "Assign a policy to users, groups or organisational units, or take it from them",
 		Long: "A user's own policy applies first, then those of the user's groups and units, of which one that " +
 			"forbids chat wins.\n" +

@@ -76,7 +76,8 @@ type name struct {
 
 func newDirectory() directory {
 	return directory{accounts: map[event.Principal]*account{}, parents: map[event.Principal][]event.Principal{}, children: index[event.Principal]{},
-		names: map[event.Principal]name{}, byID: map[event.UserID]*account{}, earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{},
+		names: map[event.Principal]name{}, byID: map[event.UserID]*account{},
+		earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{},
 		grants: map[event.Principal]event.Scope{}}
 }
 

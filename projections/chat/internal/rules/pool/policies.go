@@ -106,8 +106,8 @@ func (d Decider) RemovePolicy(c *RemovePolicy) (rules.Decision, error) {
 	}
 	if u, granted := d.State.Book.GrantedTo(c.Scope); granted && !c.Force {
 		if directory.IsCollective(u) {
-			return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove policy %s: it is granted "+
-				"to %s; revoke that grant first, or remove it with force (--force)", c.Scope, d.State.Called(u)).About(u)
+			return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove policy %s: it is granted to "+
+				"%s; revoke that grant first, or remove it with force (--force)", c.Scope, d.State.Called(u)).About(u)
 		}
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove policy %s: it is granted to users, such as %s; take it from them first, or remove it with force (--force)", c.Scope, u).About(u)
 	}
