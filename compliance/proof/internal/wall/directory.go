@@ -76,7 +76,8 @@ type name struct {
 
 func newDirectory() directory {
 	return directory{accounts: map[event.Principal]*account{}, parents: map[event.Principal][]event.Principal{}, children: index[event.Principal]{},
-		names: map[event.Principal]name{}, byID: map[event.UserID]*account{}, earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{},
+		names: map[event.Principal]name{}, byID: map[event.UserID]*account{},
+		earlier: map[event.Principal][]owner{}, policies: map[event.Scope]bool{},
 		grants: map[event.Principal]event.Scope{}}
 }
 
@@ -293,11 +294,11 @@ func (d *directory) allowedByGroups(a *account) (allows, granted bool) {
 		return false, false
 	}
 	for p := range d.above(a) {
-		if scope, ok := d.grants[p]; ok && !d.policies[scope] {
+		scope, ok := d.grants[p]
+		if ok && !d.policies[scope] {
 			return false, true
-		} else if ok {
-			granted = true
 		}
+		granted = granted || ok
 	}
 	return granted, granted
 }
