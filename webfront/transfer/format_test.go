@@ -46,6 +46,10 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 	do(&chat.SetPolicy{Scope: "global", Info: event.PolicyInfo{Enabled: true}, Create: true})
 	do(&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: true, Description: "d"}, Create: true})
 	do(&chat.GrantPolicy{Users: []event.Principal{"sip:alice@contoso.test", "sip:carol@contoso.test"}, Scope: "user:sales"})
+	if p.State().Uses(event.Format07) {
+		grantees := []event.Principal{event.GroupPrincipal(desk), event.UnitPrincipal(europe)}
+		do(&chat.GrantPolicy{GroupsAndUnits: grantees, Scope: "user:sales"})
+	}
 	do(&chat.SetConfiguration{Scope: "pool:contoso.test", Create: true, Info: event.ConfigurationInfo{DefaultChatHistory: 7, MaxFileSizeKB: 8, ParticipantUpdateLimit: 9,
 		RoomManagementURL: "https://rooms.test/", MessageSizeLimit: 7000, StorySizeLimit: 9000, SearchLimit: 50}})
 	do(&chat.SetCompliance{Scope: "site:ulm", Create: true, Info: event.ComplianceInfo{AdapterName: "n", AdapterType: "lyncxml", OutputDirectory: "/x", RunInterval: 60e9,
@@ -506,8 +510,8 @@ func TestGroupOfTheSameName(t *testing.T) {
 	if !errors.As(err, &f) || to.Log.Head() != head {
 		t.Fatalf("%v, %d events", err, to.Log.Head().Offset-head.Offset)
 	}
-	// The group that it is in, and the room that it may enter, depend on it.
-	summary := chat.RowFault{Line: 9, Text: "2 rows from here on cannot be checked without line 8, which is refused"}
+	// The group that it is in, its policy, and the room that it may enter, depend on it.
+	summary := chat.RowFault{Line: 9, Text: "3 rows from here on cannot be checked without line 8, which is refused"}
 	if !strings.Contains(f.Rows[0].Text, `another group, with the id `) || !strings.HasPrefix(f.Text, "1 of ") ||
 		f.Rows[0].Line != 8 || !slices.Equal(f.Rows[1:], []chat.RowFault{summary}) {
 		t.Errorf("%s: %+v", f.Text, f.Rows)
