@@ -37,7 +37,8 @@ func (a *API) logRoutes() []core.Route {
 			Summary: "The pool at a time in the past: lines of progress {done, total}, then the pool, then a line for each room; with room only that room, with the users who could see it and its last messages",
 			Params: []core.Param{{Name: "at", Doc: "offset, or time in RFC 3339"}, {Name: "room", Doc: "ma-chan URI, GUID, or the name at that time"},
 				{Name: "messages", Kind: "integer", Doc: "number of last messages, 0 to 10000; default 25"}}},
-		{Method: "GET", Path: "/log/verify", Right: roles.LogVerify, Lines: true, Out: VerifyResult{}, Handle: a.logVerify,
+		{Method: "GET", Path: "/log/verify", Right: roles.LogVerify, PerNode: true,
+			Lines: true, Out: VerifyResult{}, Handle: a.logVerify,
 			Params:  []core.Param{from, to, {Name: "size", Kind: "integer", Many: true, Doc: "size of a checkpoint; the result then has the root of that many events"}},
 			Summary: "Verify the log of the node that answers; answers with lines of progress, then the result or a problem"},
 	}

@@ -34,10 +34,12 @@ func (a *API) poolRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/openapi.yaml", Right: core.AnyAdmin, Early: true, Summary: "This description", Handle: a.getOpenAPI},
 		{Method: "GET", Path: "/self", Right: core.AnyAdmin, Summary: "The caller and the allowed actions", Out: Self{}, Handle: a.getSelf},
-		{Method: "GET", Path: "/node", Right: roles.PoolRead, Early: true, Nodes: true, Out: NodeStatus{}, Handle: a.getNode,
+		{Method: "GET", Path: "/node", Right: roles.PoolRead, Early: true, Nodes: true, PerNode: true,
+			Out: NodeStatus{}, Handle: a.getNode,
 			Summary: "Status of the node that answers; other nodes may use it with their certificate",
 			Params:  []core.Param{{Name: "applied", Kind: "integer", Doc: "answer when the node has applied the event at this offset, or after 10 s"}}},
-		{Method: "GET", Path: "/node/digest", Right: roles.PoolRead, Early: true, Nodes: true, Out: Digest{}, Handle: a.getDigest,
+		{Method: "GET", Path: "/node/digest", Right: roles.PoolRead, Early: true, Nodes: true, PerNode: true,
+			Out: Digest{}, Handle: a.getDigest,
 			Summary: "Chain value and hash of the state at an offset, on the node that answers; they are equal on all nodes",
 			Params:  []core.Param{{Name: "at", Kind: "integer", Doc: "offset; the answer waits up to 5 s for it. If the state is already beyond it, or does not reach it, the answer has no state; in the second case it has an earlier offset"}}},
 		{Method: "GET", Path: "/node/guesses", Right: roles.PoolRead, Early: true, Nodes: true, Out: []passwords.Guess{}, Handle: a.getGuesses,
@@ -76,8 +78,10 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
 			Summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
 		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: Transfer{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
-		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, Summary: "Projections on the node that answers", Out: []ProjectionStatus{}, Handle: core.Show(a.projections)},
-		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, Out: ProjectionStatus{}, Handle: a.rebuildProjection,
+		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, PerNode: true,
+			Summary: "Projections on the node that answers", Out: []ProjectionStatus{}, Handle: core.Show(a.projections)},
+		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, PerNode: true,
+			Out: ProjectionStatus{}, Handle: a.rebuildProjection,
 			Params:  []core.Param{core.KeepAlive},
 			Summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
 	}
@@ -396,18 +400,7 @@ func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do
 	if id == a.Options.Node {
 		return a.change(w, r, action, id, do)
 	}
-	for _, m := range a.Pool.Members() {
-		switch {
-		case m.ID != id:
-		case m.State == StateDown:
-			return chat.Refuse(chat.CodeConflict, "node %s is down; start it first", id)
-		case m.HTTPS == "":
-			return chat.Refuse(chat.CodeUnavailable, "%s has not contacted %s yet; send the request to %[1]s itself", id, a.Options.Node)
-		default:
-			a.core.PassOn(w, r, m)
-		}
-	}
-	return nil
+	return a.core.PassToNode(w, r, id)
 }
 
 func (a *API) drainMember(w http.ResponseWriter, r *http.Request) error {

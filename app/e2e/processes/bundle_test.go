@@ -2,10 +2,12 @@ package processes
 
 import (
 	"archive/zip"
+	"bytes"
 	"crypto/rand"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -96,16 +98,45 @@ func TestBundleHasNoSecrets(t *testing.T) {
 func (p *drillPool) bundle(serverLog string) map[string]string {
 	name := filepath.Join(p.t.TempDir(), "bundle.zip")
 	p.parley("doctor", "--dir", p.dir, "--bundle", name, "--server-log", serverLog)
-	archive, err := zip.OpenReader(name)
+	return unzipped(p.t, text(p.t, name))
+}
+
+// A container may have no way to fetch a file, and its server log is outside.
+func TestBundleThroughPipes(t *testing.T) {
+	suite.Long(t)
+	p := startPool(t, 1)
+	cmd := exec.Command(p.program, "doctor", "--config", filepath.Join(p.dir, "n1", "parley.yaml"),
+		"--bundle", "-", "--server-log", "-")
+	cmd.Dir, cmd.Stdin = t.TempDir(), strings.NewReader(`{"time":"1:2","feed":"piped"}`)
+	out, err := cmd.Output()
 	if err != nil {
-		p.t.Fatal(err)
+		t.Fatal(err)
 	}
-	defer archive.Close()
+	const endOfZip = 22 // the length of the last record; readers would skip text before and after the zip file
+	if !bytes.HasPrefix(out, []byte("PK\x03\x04")) || !bytes.HasPrefix(out[len(out)-endOfZip:], []byte("PK\x05\x06")) {
+		t.Errorf("the output is more than a zip file: %.40q … %q", out, out[max(0, len(out)-40):])
+	}
+	files := unzipped(t, string(out))
+	for name, part := range map[string]string{"server-log.jsonl": "piped", "n1/health.txt": "]leader "} {
+		if !strings.Contains(files[name], part) {
+			t.Errorf("%s lacks %s:\n%s", name, part, files["missing.txt"])
+		}
+	}
+	if left, err := os.ReadDir(cmd.Dir); err != nil || len(left) > 0 {
+		t.Errorf("the command has written %v: %v", left, err)
+	}
+}
+
+func unzipped(t *testing.T, content string) map[string]string {
+	archive, err := zip.NewReader(strings.NewReader(content), int64(len(content)))
+	if err != nil {
+		t.Fatal(err)
+	}
 	files := map[string]string{}
 	for _, file := range archive.File {
 		content, err := fs.ReadFile(archive, file.Name)
 		if err != nil {
-			p.t.Fatal(err)
+			t.Fatal(err)
 		}
 		files[file.Name] = string(content)
 	}

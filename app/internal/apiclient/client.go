@@ -65,6 +65,7 @@ type Client struct {
 	addresses      map[string]string // URLs of all nodes in dir by name, also of those that Options.Server excludes
 	oneServer      bool              // Options.Server is set
 	acceptsUnready bool              // see AcceptUnready
+	node           namedNode         // see OfNode and StayWith
 	memory         *memory
 	pace           pace
 

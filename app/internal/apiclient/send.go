@@ -33,9 +33,12 @@ func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r 
 
 // send sends the request to one address. It returns only successful answers; the caller must close the body.
 func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
-	resp, err := c.roundTrip(ctx, h, base, namesInQuery(r), body)
+	resp, err := c.roundTrip(ctx, h, base, namesInQuery(c.node.addTo(r)), body)
+	if c.node.optional && IsUnknownParameter(err, adminapi.NodeParam) {
+		resp, err = c.roundTrip(ctx, h, base, namesInQuery(r), body)
+	}
 	if IsUnknownParameter(err, answer.InPath) { // a node before version 0.4 takes names only in the path
-		return c.roundTrip(ctx, h, base, r, body)
+		return c.roundTrip(ctx, h, base, c.node.addTo(r), body)
 	}
 	return resp, err
 }

@@ -23,9 +23,11 @@ func (a *app) doctorCmd() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool: check how old the backup is, that its sequence of files has no gaps, and that it belongs to this pool")
 	cmd.Flags().StringVar(&bundleFile, "bundle", "",
-		"write a new zip `FILE` for a bug report, without secrets or message texts; it also works while nodes are down")
+		"write a new zip `FILE` (- for standard output) for a bug report, without secrets or message texts; "+
+			"it also works while nodes are down")
 	cmd.Flags().StringVar(&serverLog, "server-log", "",
-		"with --bundle: `FILE` with the server log (default: the journal of the systemd service)")
+		"with --bundle: `FILE` with the server log, or - for standard input "+
+			"(default: the journal of the systemd service)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if bundleFile != "" {
 			return shell.Failed("doctor", a.writeBundle(cmd.Context(), bundleFile, serverLog, dir))

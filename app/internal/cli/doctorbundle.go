@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/doctor"
 	"parley/app/internal/doctor/bundle"
 	"parley/app/internal/pooldir"
@@ -16,7 +17,11 @@ import (
 
 // writeBundle succeeds even if the pool has problems, because that is when a bundle is needed.
 func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string) (err error) {
-	from := bundle.Sources{Configs: a.nodeConfigs(), Environ: a.Environ, ServerLog: serverLog}
+	if name == "-" && shell.Terminal(a.Stdout) {
+		return shell.Usagef("--bundle - writes a zip file, which a terminal would damage: " +
+			"redirect the output to a file, and run `kubectl exec` or `docker exec` without -t")
+	}
+	from := bundle.Sources{Configs: a.nodeConfigs(), Environ: a.Environ, ServerLog: serverLog, Stdin: a.Stdin}
 	if from.API, err = a.Client(); err != nil {
 		if len(from.Configs) == 0 {
 			return err
@@ -24,6 +29,9 @@ func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string
 		from.API = apiclient.Failing(err)
 	}
 	from.Findings = a.findingsForBundle(ctx, from.API, backupDir)
+	if name == "-" {
+		return a.printBundle(ctx, from)
+	}
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -37,9 +45,20 @@ func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string
 	}
 	a.Say("wrote %s; it contains only text files, which you can read before you send it", name)
 	if len(missing) > 0 {
-		a.Say("not collected (missing.txt says why): %s", strings.Join(missing, ", "))
+		a.Say(notCollected, strings.Join(missing, ", "))
 	}
 	return nil
+}
+
+const notCollected = "not collected (missing.txt says why): %s"
+
+// printBundle writes the bundle, and nothing else, to standard output.
+func (a *app) printBundle(ctx context.Context, from bundle.Sources) error {
+	missing, err := bundle.Write(ctx, shell.Unguarded(a.Stdout), from)
+	if len(missing) > 0 {
+		a.Hint(notCollected, strings.Join(missing, ", "))
+	}
+	return err
 }
 
 // findingsForBundle does without the backup directory if that cannot be read or hangs.

@@ -245,8 +245,9 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 	} else if dir, err = a.poolInUse(); err != nil {
 		return err
 	}
-	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Listeners: o.listeners, Within: o.within,
-		MaxGap: o.maxGap, Operator: o.operator, LeftOut: o.leftOut, Say: func(s drill.Step) { a.Say("%s", s) }})
+	p, err := drill.Open(ctx, drill.Options{Dir: dir, Server: a.Server, Sandbox: box, Clients: o.clients,
+		Listeners: o.listeners, Within: o.within, MaxGap: o.maxGap, Operator: o.operator, LeftOut: o.leftOut,
+		Say: func(s drill.Step) { a.Say("%s", s) }})
 	if err != nil {
 		return err
 	}
@@ -277,6 +278,9 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 
 // poolInUse opens the directory of --dir.
 func (a *app) poolInUse() (*pooldir.Pool, error) {
+	if a.Dir == "" && a.Server != "" {
+		return nil, shell.Usagef("--server is not enough: add --dir DIR, which has the ports and the key of the pool")
+	}
 	if a.Dir == "" {
 		return nil, shell.Usagef("no pool given; use --dir DIR, or --sandbox for a throw-away pool")
 	}

@@ -51,6 +51,9 @@ type localNode struct {
 
 // findLocalNode returns the node of --data, of --config, of --dir, or else that of the package.
 func (a *app) findLocalNode(data string) (n localNode, err error) {
+	if a.Server != "" {
+		a.Warn("--server has no effect: this command changes the files of the node on this machine")
+	}
 	n.data = data
 	if data == "" {
 		c, err := a.localConfig()

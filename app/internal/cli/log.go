@@ -233,12 +233,14 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 func (a *app) logVerifyCmd() *cobra.Command {
 	var f logFlags
 	var files, keys []string
+	var node nodeFlag
 	cmd := &cobra.Command{
 		Use:   "verify",
 		Short: "Check every event and the hash chain that links them; exit code 4 if anything was altered",
 		Args:  cobra.NoArgs,
 	}
 	f.source(cmd)
+	node.add(cmd)
 	cmd.Flags().StringArrayVar(&files, "checkpoint", nil,
 		"`FILE` with a checkpoint from `parley log checkpoint`: "+
 			"check that the audit log still begins with what was signed then; can be repeated")
@@ -249,6 +251,9 @@ func (a *app) logVerifyCmd() *cobra.Command {
 		}
 		if len(keys) > 0 && len(files) == 0 {
 			return shell.Usagef("log verify: --key needs --checkpoint FILE")
+		}
+		if node.name != "" && len(f.data) > 0 {
+			return shell.Usagef("log verify: give either --node or --data")
 		}
 		kept, err := ediscovery.ReadKept(files, keys)
 		if err != nil {
@@ -261,7 +266,7 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			for _, size := range ediscovery.Sizes(kept) {
 				q.Add("size", strconv.FormatInt(size, 10))
 			}
-			res.VerifyResult, err = a.Pool().AcceptUnready().Verify(cmd.Context(), q, p.Set)
+			res.VerifyResult, err = node.client(a).Verify(cmd.Context(), q, p.Set)
 			err = shell.Failed("log verify", err)
 		} else {
 			err = a.withLog(f.data, "log verify", func(l *log.Log, x *stopped.Extent) (err error) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pki"
@@ -56,7 +58,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 			t.Targets = append(t.Targets, receiverTarget)
 		}
 		if dir != nil {
-			if err := t.FromDir(cmd.Context(), dir, a.Server, secure); err != nil {
+			if secure, err = a.aimTest(cmd.Context(), &t, dir, secure); err != nil {
 				return shell.Failed("test message", err)
 			}
 		}
@@ -82,6 +84,27 @@ func (a *app) testMessageCmd() *cobra.Command {
 	}
 	return cmd
 }
+
+// aimTest completes a test from the pool's directory and --server, and reports whether the test uses TLS.
+func (a *app) aimTest(ctx context.Context, t *synthetic.Message, dir *pooldir.Pool, secure bool) (bool, error) {
+	entrance, err := apiclient.FindEntrance(dir, a.Server)
+	switch {
+	case err != nil:
+		return false, err
+	case entrance == nil:
+		return secure, t.FromDir(ctx, dir, a.Server, secure)
+	case a.Dir == "": // the directory is that of the sandbox
+		return false, errNoSIPAddress
+	case len(t.Targets) > 0:
+	case entrance.SIPS == "":
+		return false, errors.New("the nodes have no listen.sips; give the SIP address with --target HOST:PORT")
+	default:
+		t.Targets, secure = []string{entrance.SIPS}, true
+	}
+	return secure, t.FromDir(ctx, dir, "", secure)
+}
+
+var errNoSIPAddress = shell.Usagef("--server names only the admin API; add --dir DIR, or --target HOST:PORT for SIP")
 
 // inDomain completes typed addresses. Those without a domain are in that of the pool, or of the other address.
 func inDomain(dir *pooldir.Pool, typed ...*string) error {
@@ -124,6 +147,9 @@ func (a *app) testDir(target string) (*pooldir.Pool, error) {
 		return nil, err
 	}
 	p, err := pooldir.Open(dir)
+	if err != nil && a.Server != "" {
+		return nil, shell.Failed("test message", errNoSIPAddress)
+	}
 	if err != nil {
 		return nil, shell.Usagef("test message: no pool given; use --dir DIR or --target HOST:PORT")
 	}

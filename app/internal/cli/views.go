@@ -18,11 +18,25 @@ import (
 	"parley/log/event"
 )
 
+// nodeFlag is the option --node of the commands that are about the data of one node.
+type nodeFlag struct{ name string }
+
+func (f *nodeFlag) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.name, "node", "",
+		"`NODE` that is meant, such as n2, if --server is a load balancer; default: the node that answers")
+}
+
+func (f *nodeFlag) client(a *app) *apiclient.Client {
+	return a.Pool().AcceptUnready().OfNode(event.NodeID(f.name))
+}
+
 func (a *app) projectionCmd() *cobra.Command {
+	var node nodeFlag
 	list := &cobra.Command{Use: "list", Short: "Show how far the projections of one node have read the audit log",
 		Args: cobra.NoArgs}
+	node.add(list)
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
-		ctx, pool, r := cmd.Context(), a.Pool().AcceptUnready(), apiclient.Get(nil, "projections")
+		ctx, pool, r := cmd.Context(), node.client(a), apiclient.Get(nil, "projections")
 		return shell.CallWith(ctx, &a.Shell, pool, "projection list", r, func(ps []adminapi.ProjectionStatus) {
 			a.Table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
 				for _, p := range ps {
@@ -42,18 +56,20 @@ func (a *app) projectionCmd() *cobra.Command {
 
 func (a *app) projectionRebuildCmd() *cobra.Command {
 	var all bool
+	var node nodeFlag
 	cmd := &cobra.Command{Use: "rebuild [PROJECTION]", Args: cobra.MaximumNArgs(1),
 		Short:   "Rebuild a projection of one node from the audit log",
 		Example: "  parley projection rebuild history --dir pool --server n2"}
 	cmd.Flags().BoolVar(&all, "all", false, "rebuild all projections together, which reads the audit log only once")
+	node.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if all == (len(args) == 1) {
 			return shell.Usagef("projection rebuild: give either the name of a projection or --all")
 		}
 		if all {
-			return a.rebuildAllProjections(cmd.Context())
+			return a.rebuildAllProjections(cmd.Context(), node.client(a))
 		}
-		ctx, pool, r := cmd.Context(), a.Pool().AcceptUnready(), rebuildRequest(args[0])
+		ctx, pool, r := cmd.Context(), node.client(a), rebuildRequest(args[0])
 		stop := a.showRebuild(ctx, pool, args[0])
 		defer stop()
 		return shell.CallWith(ctx, &a.Shell, pool, "projection rebuild", r, func(p adminapi.ProjectionStatus) {
@@ -74,11 +90,13 @@ func (a *app) sayRebuilt(p adminapi.ProjectionStatus) {
 }
 
 // rebuildAllProjections asks for all rebuilds at the same time, so that the node shares the reading among them.
-func (a *app) rebuildAllProjections(ctx context.Context) error {
-	pool := a.Pool().AcceptUnready()
+func (a *app) rebuildAllProjections(ctx context.Context, pool *apiclient.Client) error {
 	var all []adminapi.ProjectionStatus
 	if err := pool.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil {
 		return shell.Failed("projection rebuild", err)
+	}
+	if len(all) > 0 {
+		pool = pool.StayWith(all[0].Node)
 	}
 	errs := make([]error, len(all))
 	stop := a.showRebuild(ctx, pool, "")
@@ -133,14 +151,16 @@ func (a *app) showRebuild(ctx context.Context, pool *apiclient.Client, name stri
 func (a *app) projectionWaitCmd() *cobra.Command {
 	var offset uint64
 	var within time.Duration
+	var node nodeFlag
 	cmd := &cobra.Command{Use: "wait", Short: "Wait until the projections of one node have read the audit log",
 		Args: cobra.NoArgs}
 	cmd.Flags().Uint64Var(&offset, "offset", 0,
 		"wait until the projections have read the event at this `OFFSET`; 0: "+
 			"the last event in the audit log when the command starts")
 	cmd.Flags().DurationVar(&within, "timeout", time.Minute, "maximum `TIME` to wait")
+	node.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c := a.Pool().AcceptUnready()
+		c := node.client(a)
 		ctx, cancel := context.WithTimeout(cmd.Context(), within)
 		defer cancel()
 		var timedOut error // with the last answer
@@ -162,6 +182,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 			if last.Offset >= goal {
 				return nil
 			}
+			c = c.StayWith(last.Node)
 			timedOut = class.Errorf(shell.ErrUnavailable, "projection wait: timed out after %v: the projection %q of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
 			if wait.Sleep(ctx, 100*time.Millisecond) != nil {
 				return timedOut

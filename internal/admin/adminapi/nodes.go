@@ -125,6 +125,9 @@ type ProjectionStatus struct {
 // KeepAliveParam asks a route for empty lines while it works, and then for its answer as the last line.
 const KeepAliveParam = "keep_alive"
 
+// NodeParam names the node that shall answer a request about one node. Any other node passes the request on.
+const NodeParam = "node"
+
 // StepRebuilding is the step of `parley projection rebuild`.
 const StepRebuilding = "rebuilding"
 

@@ -18,14 +18,20 @@ import (
 	"parley/internal/version"
 )
 
+// statusFields are those of a node, of its symptoms, and of its view of the network.
+const statusFields = "node state applied committed lag version sessions clients ready failing drained idle " +
+	"incarnation timeline trial vote ~problems ~unchecked " +
+	"symptoms check kind feed follows ~text " +
+	"network relayed leader moved elections repeated_elections returned history messages members answers steady " +
+	"calls voter votes regains_vote diverged ~certificate peer https fault round_trip_ms"
+
 // poolParts are the files about the whole pool. See allow for the lists of fields.
 var poolParts = []part{
 	{"program.json", program},
 	{"doctor.json", findings},
 	{"server-log.jsonl", serverLog},
 	fromAPI("pool", "formed format leader node offset file_bytes"),
-	fromAPI("status", "node state applied committed lag version sessions clients ready failing drained idle "+
-		"incarnation timeline trial vote ~problems ~unchecked"),
+	fromAPI("status", statusFields),
 	fromAPI("machines", "node clock_ms asked_ms certificate_not_after public_certificate_not_after disk_free "+
 		"disk_size growth_per_day spare_voters ~error ~unusual"),
 	fromAPI("feeds", "feed adapter state owner epoch offset backlog oldest_age_seconds failures untried "+
@@ -45,7 +51,8 @@ type Sources struct {
 	Findings  []doctor.Finding
 	Configs   []string // the configuration files of nodes
 	Environ   []string
-	ServerLog string // a file; empty: the journal, if Configs has that of the systemd service
+	ServerLog string // a file, or - for Stdin; empty: the journal, if Configs has that of the systemd service
+	Stdin     io.Reader
 }
 
 type collector struct {

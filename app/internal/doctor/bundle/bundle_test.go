@@ -3,10 +3,13 @@ package bundle
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/app/internal/config"
+	"parley/internal/admin/adminapi"
+	"parley/log/event"
 )
 
 func TestOnlyWhatIsListedIsKept(t *testing.T) {
@@ -40,6 +43,63 @@ func plant(value reflect.Value, text string) {
 		for i := range value.NumField() {
 			plant(value.Field(i), text)
 		}
+	}
+}
+
+// A new field of the status is either added to the bundle, or hidden on purpose.
+func TestStatusHidesOnlyNamesOfPlaces(t *testing.T) {
+	listed := strings.Fields(strings.ReplaceAll(statusFields, "~", ""))
+	var hidden []string
+	var visit func(reflect.Type)
+	visit = func(of reflect.Type) {
+		switch of.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Map:
+			visit(of.Elem())
+		case reflect.Struct:
+			for field := range of.Fields() {
+				if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); !slices.Contains(listed, name) {
+					hidden = append(hidden, name)
+				}
+				visit(field.Type)
+			}
+		}
+	}
+	visit(reflect.TypeFor[adminapi.NodeStatus]())
+	slices.Sort(hidden)
+	want := []string{"address", "api", "destination", "site", "storage"}
+	if got := slices.Compact(hidden); !slices.Equal(got, want) {
+		t.Errorf("the bundle hides %q, want %q", got, want)
+	}
+}
+
+func TestStatusHasNetworkAndSymptoms(t *testing.T) {
+	link := adminapi.Link{Address: "secret:1", Fault: adminapi.LinkLoss}
+	view := adminapi.NetworkView{Members: []adminapi.MemberView{{Node: "n3", Peer: link, Certificate: "secret"}}}
+	status, err := json.Marshal(adminapi.NodeStatus{
+		Network:  &view,
+		Relayed:  map[event.NodeID]adminapi.NetworkView{"n2": view},
+		Symptoms: []adminapi.Symptom{{Check: "feeds", Text: "secret", Destination: "secret", Storage: "secret"}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := collector{phrases: phrasesIn(nil)}
+	shown, err := c.allow(statusFields).document(status)
+	for part, want := range map[string]int{"secret": 0, `"fault": "loss"`: 2, `"check": "feeds"`: 1} {
+		if got := strings.Count(string(shown), part); err != nil || got != want {
+			t.Errorf("%s occurs %d times, want %d: %v\n%s", part, got, want, err, shown)
+		}
+	}
+}
+
+func TestLongServerLogKeepsItsLastWholeLines(t *testing.T) {
+	const line = "0123456789\n"
+	end, err := lastLines(strings.NewReader(strings.Repeat(line, logBytes/4) + "last"))
+	if err != nil || len(end) > logBytes || !strings.HasSuffix(string(end), line+"last") {
+		t.Fatalf("%d bytes: %v", len(end), err)
+	}
+	if !strings.HasPrefix(string(end), line) {
+		t.Errorf("it begins with %.20q", end)
 	}
 }
 

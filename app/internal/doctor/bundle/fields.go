@@ -15,7 +15,7 @@ type fieldFilter struct {
 }
 
 // allow returns the filter for a list of field names, which count at any depth. A field with free text has a ~ before
-// its name. The other fields must have numbers, times or identifiers.
+// its name. The other fields must have numbers, times or identifiers. Keys that are names of nodes always pass.
 func (c *collector) allow(names string) fieldFilter {
 	return fieldFilter{strings.Fields(names), c.phrases}
 }
@@ -45,7 +45,8 @@ func (f fieldFilter) pass(value any, isFreeText bool) any {
 	case map[string]any:
 		allowed := map[string]any{}
 		for name, field := range v {
-			if freeText := slices.Contains(f.names, "~"+name); freeText || slices.Contains(f.names, name) {
+			freeText := slices.Contains(f.names, "~"+name) || nodeName.MatchString(name)
+			if freeText || slices.Contains(f.names, name) {
 				allowed[name] = f.pass(field, freeText)
 			}
 		}

@@ -54,6 +54,8 @@ func (c *collector) logRecord(line []byte) any {
 
 func (c *collector) readServerLog(ctx context.Context) ([]byte, error) {
 	switch {
+	case c.ServerLog == "-":
+		return lastLines(c.Stdin)
 	case c.ServerLog != "":
 		return readEnd(c.ServerLog)
 	case slices.Contains(c.Configs, serviceConfig):
@@ -61,6 +63,24 @@ func (c *collector) readServerLog(ctx context.Context) ([]byte, error) {
 			fmt.Sprint("--lines=", logLines)).Output()
 	}
 	return nil, errors.New("the node is not the systemd service, so give its server log with --server-log FILE")
+}
+
+// lastLines returns the whole lines in the last logBytes of a stream.
+func lastLines(stream io.Reader) ([]byte, error) {
+	var end bytes.Buffer
+	for {
+		_, err := io.CopyN(&end, stream, logBytes)
+		if excess := end.Len() - logBytes; excess > 0 {
+			end.Next(excess)
+			_, _ = end.ReadBytes('\n') // the rest of a line; without a line end nothing is left
+		}
+		if errors.Is(err, io.EOF) {
+			return end.Bytes(), nil
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
 }
 
 // readEnd returns the whole lines in the last logBytes of a file.

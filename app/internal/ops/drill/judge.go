@@ -24,7 +24,7 @@ import (
 func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, error) {
 	rep := &Report{Pool: p.domain, Sandbox: p.sandbox != nil, Copy: p.sandbox != nil && p.sandbox.restored, Nodes: len(p.nodes), Clients: p.o.Clients, Version: version.Number,
 		Machine: fmt.Sprintf("%s/%s, %d processors", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()), Began: time.Now().UTC(), Passed: true,
-		Browsers: p.o.Clients / browserEvery, Objective: p.o.objective(), Operator: p.operator(ctx), Hosts: p.hosts, DoctorBefore: p.examine(ctx)}
+		Browsers: p.o.Clients / browserEvery, Objective: p.objective(), Operator: p.operator(ctx), Hosts: p.hosts, DoctorBefore: p.examine(ctx)}
 	for _, why := range p.o.LeftOut {
 		rep.LeftOut = append(rep.LeftOut, why.Error())
 	}
@@ -68,14 +68,16 @@ func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, err
 }
 
 // objective says what one and judge demand.
-func (o *Options) objective() Objective {
+func (p *Pool) objective() Objective {
+	o := &p.o
 	gap := "Every message is accepted in the end. No limit was set for how long that takes."
 	if o.MaxGap > 0 {
 		gap = fmt.Sprintf("Every message is accepted within %v.", o.MaxGap)
 	}
 	return Objective{MaxGap: ms(o.MaxGap), Conditions: []string{gap,
 		"No accepted message is doubled, and none is lost unless only a lost site had it.",
-		"Before and after, on every node, a new SIP client and a new browser sign in, post and get their message. An idle node need only answer the SIP client.",
+		"Before and after, " + p.visited() + ", a new SIP client and a new browser sign in, post and get their " +
+			"message. An idle node need only answer the SIP client.",
 		"Afterwards the log verifies on every node, and all nodes have the same state.",
 		fmt.Sprintf("Afterwards all nodes are ready, and the pool can lose one again. No step takes longer than %v.", o.Within)}}
 }

@@ -28,6 +28,7 @@ import (
 // Options of a run.
 type Options struct {
 	Dir       *pooldir.Pool // of the pool
+	Server    string        // as in apiclient.Options; for a pool in use whose nodes this machine cannot reach
 	Sandbox   *Sandbox      // nil: the pool is in use
 	Clients   int           // that chat meanwhile
 	Listeners int           // further clients, which only listen, in the drills that need many
@@ -49,6 +50,8 @@ type Pool struct {
 	nodes   []event.NodeID
 	hosts   []Host // of nodes
 	domain  string
+
+	entrance *apiclient.Entrance // through which all requests and clients go; nil: they go to the nodes
 
 	name     string // begins the names of all that is made for drills
 	room     string // URI
@@ -75,6 +78,9 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	for _, n := range o.Dir.Nodes {
 		p.nodes = append(p.nodes, event.NodeID(n.ID))
 	}
+	if err := p.chooseEntrance(ctx); err != nil {
+		return nil, err
+	}
 	if o.Sandbox != nil {
 		if err := p.whole(ctx); err != nil {
 			return nil, err
@@ -98,6 +104,31 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 		return nil, errors.Join(fmt.Errorf("cannot make a room and accounts for the drill: %w", err), p.Close(ctx))
 	}
 	return p, nil
+}
+
+// chooseEntrance lets the drill go through Options.Server, unless all nodes answer at their own addresses. Only there
+// can it try each node with new clients.
+func (p *Pool) chooseEntrance(ctx context.Context) error {
+	if p.sandbox != nil {
+		return nil
+	}
+	entrance, err := apiclient.FindEntrance(p.o.Dir, p.o.Server)
+	if err != nil || entrance == nil || p.reachesAllNodes(ctx) {
+		return err
+	}
+	p.entrance = entrance
+	p.api, err = apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: p.o.Server})
+	return err
+}
+
+func (p *Pool) reachesAllNodes(ctx context.Context) bool {
+	return together(p.nodes, func(id event.NodeID) error {
+		c, err := p.node(id)
+		if err != nil {
+			return err
+		}
+		return c.Do(ctx, apiclient.Get(nil, "node"), nil)
+	}) == nil
 }
 
 // survives refuses a pool that could not lose a node now.
@@ -133,7 +164,7 @@ func names(nodes []event.NodeID) (out []string) {
 // crowd returns the clients for a drill.
 func (p *Pool) crowd(name string) (*crowd, error) {
 	c := &crowd{users: p.users[:p.accounts()], password: p.password, room: p.room, size: p.o.Clients, name: name}
-	for _, h := range p.hosts {
+	for _, h := range p.clientHosts() {
 		if h.SIP != "" {
 			c.addrs = append(c.addrs, h.SIP)
 		}
@@ -193,6 +224,9 @@ func (p *Pool) until(ctx context.Context, what string, ok func() bool) error {
 
 // node returns a client for one node.
 func (p *Pool) node(id event.NodeID) (*apiclient.Client, error) {
+	if p.entrance != nil {
+		return p.api.OfNode(id), nil
+	}
 	return apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: string(id)})
 }
 

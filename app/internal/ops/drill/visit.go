@@ -43,6 +43,22 @@ func (p *Pool) findHosts(ctx context.Context) (hosts []Host, err error) {
 	return hosts, nil
 }
 
+// clientHosts returns where clients connect: to the nodes, or to the entrance, which has no name.
+func (p *Pool) clientHosts() []Host {
+	if p.entrance != nil {
+		return []Host{{SIP: p.entrance.SIPS, HTTPS: p.entrance.HTTPS}}
+	}
+	return p.hosts
+}
+
+// visited says where visitAll goes.
+func (p *Pool) visited() string {
+	if p.entrance != nil {
+		return "through " + p.entrance.HTTPS + " and " + p.entrance.SIPS + " only"
+	}
+	return "on every node"
+}
+
 // statusOf returns the status of a node, an empty one if the pool does not have it.
 func statusOf(all []adminapi.NodeStatus, id event.NodeID) adminapi.NodeStatus {
 	if i := slices.IndexFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == id }); i >= 0 {
@@ -53,7 +69,7 @@ func statusOf(all []adminapi.NodeStatus, id event.NodeID) adminapi.NodeStatus {
 
 // Visit is the attempt of a new client to sign in on one node, post there, and get the message back.
 type Visit struct {
-	Node    event.NodeID `json:"node"`
+	Node    event.NodeID `json:"node"`   // empty: any node behind Address
 	Client  string       `json:"client"` // sip, browser
 	Address string       `json:"address"`
 	OK      bool         `json:"ok"`
@@ -81,7 +97,7 @@ func (r *run) visitAll(when string) (visits []Visit, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range r.pool.hosts {
+	for _, h := range r.pool.clientHosts() {
 		visits = append(visits, Visit{Node: h.Node, Client: "sip", Address: h.SIP}, Visit{Node: h.Node, Client: "browser", Address: h.HTTPS})
 	}
 	var work sync.WaitGroup
@@ -96,12 +112,14 @@ func (r *run) visitAll(when string) (visits []Visit, err error) {
 		if v.OK {
 			served++
 		} else if v.Skipped == "" {
-			err = errors.Join(err, fmt.Errorf("%s the drill, %s is unreachable for a %s client at %s, or does not serve it: %s", when, v.Node, v.Client, v.Address, v.Error))
+			err = errors.Join(err, fmt.Errorf("%s the drill, %s is unreachable for a %s client at %s, or does not "+
+				"serve it: %s", when, cmp.Or(v.Node, "the pool"), v.Client, v.Address, v.Error))
 		} else {
 			r.note(v.Node, "was not checked with a %s client: %s", v.Client, v.Skipped)
 		}
 	}
-	r.note("", "%d of %d new clients, one by SIP and one in a browser on each node, have signed in, posted and got their message", served, len(visits))
+	r.note("", "%d of %d new clients, one by SIP and one in a browser %s, have signed in, posted and got their message",
+		served, len(visits), r.pool.visited())
 	return visits, err
 }
 

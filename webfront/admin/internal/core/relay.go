@@ -8,7 +8,9 @@ import (
 	"net/url"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
+	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -24,6 +26,39 @@ func keepBody(r *http.Request) error {
 	r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	return nil
+}
+
+// onNamedNode returns a handler that passes a request on if its parameter node names another node.
+func (a *Server) onNamedNode(handle Handler) Handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		query := r.URL.Query()
+		id := event.NodeID(objects.Lower(query.Get(nodeParam.Name)))
+		if id == "" || id == a.Node {
+			return handle(w, r)
+		}
+		query.Del(nodeParam.Name) // a node before version 0.7 would refuse it
+		r = r.Clone(r.Context())
+		r.URL.RawQuery = query.Encode()
+		return a.PassToNode(w, r, id)
+	}
+}
+
+// PassToNode is PassOn for a node that the request names.
+func (a *Server) PassToNode(w http.ResponseWriter, r *http.Request, id event.NodeID) error {
+	for _, m := range a.Pool.Members() {
+		switch {
+		case m.ID != id:
+			continue
+		case m.State == adminapi.StateDown:
+			return chat.Refuse(chat.CodeConflict, "node %s is down; start it first", id)
+		case m.HTTPS == "":
+			return chat.Refuse(chat.CodeUnavailable, "%s has not contacted %s yet; send the request to %[1]s itself",
+				id, a.Node)
+		}
+		a.PassOn(w, r, m)
+		return nil
+	}
+	return chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", id)
 }
 
 // PassOn lets the node that alone can serve a request answer it. That node checks the caller's credential itself.

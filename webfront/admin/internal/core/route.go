@@ -40,6 +40,7 @@ type Route struct {
 	Status       int     // of success; 0: 200
 	MaxBody      int64   // 0: maxBody
 	Only         string  // who can serve it: TheLeader or ThatNode. Other nodes pass it on. "": any node
+	PerNode      bool    // it is about the node that answers, or about the one in the parameter node
 	Handle       Handler
 }
 
@@ -88,10 +89,16 @@ var KeepAlive = Param{Name: adminapi.KeepAliveParam, Kind: "boolean",
 	Doc: "send an empty line every second, so that no proxy closes the request; " +
 		`the last line is the answer, or {"problem": ...}`}
 
-// Explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to the changes that can
-// erase messages or need an approval.
+// nodeParam is the parameter of routes with PerNode.
+var nodeParam = Param{Name: adminapi.NodeParam, Doc: "name of the node that shall answer, as behind a load balancer"}
+
+// Explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to
+// the changes that can erase messages or need an approval. It also adds the parameter of PerNode.
 func Explained(table []Route) []Route {
 	for i := range table {
+		if rt := &table[i]; rt.PerNode {
+			rt.Params = append(slices.Clip(rt.Params), nodeParam)
+		}
 		switch rt := &table[i]; {
 		case rt.Recorded:
 			rt.Params = append(slices.Clip(rt.Params), Purpose)
@@ -215,10 +222,13 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if err := rt.checkBody(w, r, c); err != nil {
 		return err
 	}
-	if rt.Only != "" {
+	if rt.Only != "" || rt.PerNode {
 		if err := keepBody(r); err != nil {
 			return err
 		}
+	}
+	if rt.PerNode {
+		rt.Handle = a.onNamedNode(rt.Handle)
 	}
 	x := a.inspection(r, rt.Right)
 	if rt.Recorded {
