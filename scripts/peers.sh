@@ -170,6 +170,20 @@ step_openapi() {
   run_tests ./app/internal/cli 'TestOpenAPITools$' -openapi-tools "$bin/openapi" -v
 }
 
+# NSwag generates a client in C#, which calls every operation of the OpenAPI document. Debian has no package of .NET.
+step_csharp() {
+  have node npm || apt_install nodejs npm
+  npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/nswag" nswag@14.7.1
+  PATH=$PATH:$bin/dotnet/lib/dotnet
+  if ! have dotnet; then
+    have micromamba || not_tried "install .NET 10, or micromamba, which gets it from conda-forge"
+    micromamba create -q -y -p "$bin/dotnet" -c conda-forge dotnet=10
+  fi
+  export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+  run_tests ./app/internal/cli 'TestCSharpClient$' -v \
+    -nswag "$bin/nswag/node_modules/nswag/bin/binaries/Net100/dotnet-nswag.dll"
+}
+
 step_image() {
   have umoci skopeo curl || apt_install umoci skopeo curl
   rm -rf "$bin/image"
@@ -216,4 +230,4 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd timer compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi csharp image systemd timer compose upgrade" "$@"

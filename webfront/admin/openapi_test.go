@@ -21,7 +21,6 @@ import (
 	"parley/internal/testutil/openapi"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
-	"parley/webfront/admin/internal/core"
 )
 
 var update = flag.Bool("update", false, "write openapi.yaml again")
@@ -39,6 +38,9 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
+
+An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
+results. Other lines report progress, and after a failure the last line is {"problem": ...}.
 
 The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
 server, not at /api/v1.
@@ -80,17 +82,40 @@ func readBotAPI(t *testing.T) (bots botAPI) {
 
 var pathParam = regexp.MustCompile(`\{(\w+)\}`)
 
+// answerOf describes the body of a route's successful answer.
+func answerOf(s *openapi.Schemas, r admin.Route) openapi.Object {
+	switch {
+	case r.Lines:
+		return s.Content(openapi.Lines, r.Out)
+	case r.File:
+		return s.Content(openapi.File, nil)
+	case r.Zip:
+		return s.Content("application/zip", nil)
+	case r.Path == "/openapi.yaml":
+		return s.Content("application/yaml", nil)
+	}
+	content := s.Content("application/json", r.Out)
+	for _, p := range r.Params {
+		switch p.Name {
+		case adminapi.KeepAliveParam:
+			maps.Copy(content, s.Content(openapi.Lines, r.Out))
+		case "csv":
+			maps.Copy(content, s.Content("text/csv", nil))
+		}
+	}
+	return content
+}
+
 // document generates the API description from the table of routes.
 func document(routes []admin.Route, bots botAPI) map[string]any {
 	s := newSchemas()
-	content := func(mediaType string, body any) map[string]any {
-		return map[string]any{mediaType: map[string]any{"schema": s.Of(reflect.TypeOf(body))}}
-	}
+	content := s.Content
 	problem := map[string]any{"description": "refused or failed; 503 means try again",
 		"content": content("application/problem+json", admin.Problem{})}
 	paths := map[string]map[string]any{}
 	for _, r := range routes {
-		op := map[string]any{"summary": r.Summary, "operationId": openapi.OperationID(r.Method, r.Path)}
+		op := map[string]any{"summary": r.Summary, "operationId": openapi.OperationID(r.Method, r.Path),
+			"tags": []string{openapi.Tag(r.Path)}}
 		if r.Right != "" {
 			var who []string
 			for _, role := range roles.For(r.Right) {
@@ -110,6 +135,8 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 			switch {
 			case p.Kind == "date-time":
 				schema["format"] = p.Kind
+			case p.Kind == "integer":
+				schema = openapi.Integer()
 			case p.Kind != "":
 				schema["type"] = p.Kind
 			}
@@ -134,26 +161,17 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 		if r.In != nil {
 			op["requestBody"] = map[string]any{"required": true, "content": content("application/json", r.In)}
 		}
-		done, kind := map[string]any{"description": "done"}, "application/json"
-		if r.Lines {
-			kind, done["description"] = "application/x-ndjson", "one JSON object per line"
+		if r.Upload {
+			op["requestBody"] = map[string]any{"required": true, "content": content(openapi.Lines, nil)}
 		}
-		switch {
-		case slices.ContainsFunc(r.Params, func(p core.Param) bool { return p.Name == adminapi.KeepAliveParam }):
-			schema := map[string]any{"schema": s.Of(reflect.TypeOf(r.Out))}
-			done["content"] = map[string]any{kind: schema, "application/x-ndjson": schema}
-		case r.Out != nil:
-			done["content"] = content(kind, r.Out)
-		case r.File:
-			done["content"] = map[string]any{"application/octet-stream": map[string]any{}}
-		case r.Zip:
-			done["content"] = map[string]any{"application/zip": map[string]any{}}
-		case r.Lines:
-			done["content"] = map[string]any{kind: map[string]any{}}
+		done := map[string]any{"description": "done", "content": answerOf(s, r)}
+		if r.Lines {
+			done["description"] = "one JSON object per line"
 		}
 		responses := map[string]any{fmt.Sprint(r.Status): done, "default": map[string]any{"$ref": "#/components/responses/Problem"}}
 		if r.Foreseen != nil {
-			responses["200"] = map[string]any{"description": "with what_if", "content": content(kind, r.Foreseen)}
+			foreseen := content("application/json", r.Foreseen)
+			responses["200"] = map[string]any{"description": "with what_if", "content": foreseen}
 		}
 		if r.Only != "" {
 			text := "only from nodes before version 0.4: ask " + r.Only + " at Location"
@@ -237,6 +255,65 @@ func TestDescriptionIsValid(t *testing.T) {
 			t.Errorf("%s has no valid target", ref[0])
 		}
 	}
+}
+
+// Generated clients name their methods and types after operations and schemas. Each line of the file has the id of an
+// operation with its route, or the name of a schema with its fields.
+func TestReleasedNamesStay(t *testing.T) {
+	described := document(admin.Routes(newFixture(t).api), readBotAPI(t))
+	present := map[string][]string{}
+	for path, operations := range described["paths"].(map[string]map[string]any) {
+		for method, operation := range operations {
+			present[operation.(openapi.Object)["operationId"].(string)] = []string{method, path}
+		}
+	}
+	for name, schema := range described["components"].(openapi.Object)["schemas"].(openapi.Object) {
+		present[name] = slices.Collect(maps.Keys(schema.(openapi.Object)["properties"].(openapi.Object)))
+	}
+	released, err := os.ReadFile("testdata/openapi-names-0.6.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(released)) {
+		words := strings.Fields(line)
+		parts, exists := present[words[0]]
+		if !exists || slices.ContainsFunc(words[1:], func(part string) bool { return !slices.Contains(parts, part) }) {
+			t.Errorf("release 0.6 has %q; now %s has %q", words, words[0], parts)
+		}
+	}
+}
+
+// Generators need the width of each integer, a tag for each operation, and must not parse a stream as one value.
+func TestDescriptionSuitsGenerators(t *testing.T) {
+	text, err := os.ReadFile("openapi.yaml")
+	var described openapi.Object
+	if err := errors.Join(err, yaml.Unmarshal(text, &described)); err != nil {
+		t.Fatal(err)
+	}
+	var check func(place string, value any)
+	check = func(place string, value any) {
+		list, _ := value.([]any)
+		for _, item := range list {
+			check(place, item)
+		}
+		object, _ := value.(openapi.Object)
+		for name, field := range object {
+			check(place+" "+name, field)
+		}
+		schema, _ := object["schema"].(openapi.Object)
+		_, mediaType, _ := strings.Cut(place, " content ")
+		isStream := mediaType != "" && !strings.Contains(mediaType, " ") && strings.Contains(mediaType, "/") &&
+			mediaType != "application/json" && mediaType != "application/problem+json"
+		switch {
+		case object["type"] == "integer" && object["format"] != "int64":
+			t.Errorf("%s: an integer without the format int64", place)
+		case object["operationId"] != nil && object["tags"] == nil:
+			t.Errorf("%s: an operation without a tag", place)
+		case isStream && schema["format"] != "binary":
+			t.Errorf("%s: a stream without the format binary", place)
+		}
+	}
+	check("", described)
 }
 
 // Names are in lower snake case, bodies are read strictly, and each route has a description.

@@ -97,16 +97,13 @@ func findBotOperation(method, path string) (botOperation, bool) {
 }
 
 func (o *botOperation) describe(schemas *openapi.Schemas, path string) openapi.Object {
-	content := func(mediaType string, body any) openapi.Object {
-		return openapi.Object{mediaType: openapi.Object{"schema": schemas.Of(reflect.TypeOf(body))}}
-	}
-	file := openapi.Object{"application/octet-stream": openapi.Object{}}
+	content, file := schemas.Content, schemas.Content(openapi.File, nil)
 	status, done := max(o.status, http.StatusOK), openapi.Object{"description": "done"}
 	switch {
 	case o.download:
 		done["content"] = file
 	case o.stream:
-		done["description"], done["content"] = "one JSON object per line", content("application/x-ndjson", o.out)
+		done["description"], done["content"] = "one JSON object per line", content(openapi.Lines, o.out)
 	case o.out != nil:
 		done["content"] = content("application/json", o.out)
 	default:

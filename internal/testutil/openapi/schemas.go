@@ -53,7 +53,7 @@ func (s *Schemas) Of(t reflect.Type) Object {
 	case reflect.Float64:
 		return Object{"type": "number"}
 	case reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64:
-		return Object{"type": "integer"}
+		return Integer()
 	case reflect.Slice:
 		return Object{"type": "array", "items": s.Of(t.Elem())}
 	case reflect.Map:
@@ -62,6 +62,32 @@ func (s *Schemas) Of(t reflect.Type) Object {
 		return s.ofStruct(t)
 	}
 	panic(fmt.Sprintf("the type %s has no schema", t))
+}
+
+// Integer returns the schema of all integers. Without the format, generators for C# and Java would use 32 bits.
+func Integer() Object { return Object{"type": "integer", "format": "int64"} }
+
+// Media types of streams.
+const (
+	Lines = "application/x-ndjson"
+	File  = "application/octet-stream"
+)
+
+// LineSchema is the extension that has the schema of a stream's lines. The registered name x-oai-itemSchema is not
+// used, because some generators refuse names with that prefix.
+const LineSchema = "x-line-schema"
+
+// Content describes a body. Only JSON has the schema of body; any other media type is a stream of bytes, so that no
+// client tries to parse it as one value. For Lines, body is a line. It may be nil for a stream.
+func (s *Schemas) Content(mediaType string, body any) Object {
+	if mediaType == "application/json" || strings.HasSuffix(mediaType, "+json") {
+		return Object{mediaType: Object{"schema": s.Of(reflect.TypeOf(body))}}
+	}
+	stream := Object{"schema": Object{"type": "string", "format": "binary"}}
+	if body != nil {
+		stream[LineSchema] = s.Of(reflect.TypeOf(body))
+	}
+	return Object{mediaType: stream}
 }
 
 func (s *Schemas) ofStruct(t reflect.Type) Object {
@@ -130,6 +156,14 @@ func OperationID(method, route string) string {
 		id += strings.ToUpper(part[:1]) + part[1:]
 	}
 	return id
+}
+
+// Tag returns a name such as "Admin tokens" for /admin-tokens/{token}. Generated clients name their classes after it,
+// so the rule must not change.
+func Tag(route string) string {
+	first, _, _ := strings.Cut(strings.TrimPrefix(route, "/"), "/")
+	words := strings.ReplaceAll(strings.TrimSuffix(first, path.Ext(first)), "-", " ")
+	return strings.ToUpper(words[:1]) + words[1:]
 }
 
 // YAML encodes a document.

@@ -53,7 +53,7 @@ function fieldOf(name, schema, doc = schema.description ?? "") {
     name,
     label: labelOf(name),
     help: help && capital(help) + (help.endsWith(".") ? "" : "."),
-    kind: schema.enum ? "choice" : (kinds[nameOf(schema) || schema.format || schema.type] ?? "text"),
+    kind: schema.enum ? "choice" : (kinds[nameOf(schema) || schema.format] ?? kinds[schema.type] ?? "text"),
     choices: schema.enum && [["", "Any"], ...schema.enum.map((/** @type {string} */ v) => [v, labelOf(v)])],
   };
 }

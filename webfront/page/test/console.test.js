@@ -37,7 +37,8 @@ test("a new property appears in the form by itself", async () => {
     guests: ref("ListChange"),
     hidden: { type: "boolean" },
     name: { type: "string", description: "unique; required in a new room" },
-    revision: { type: "integer" },
+    revision: { type: "integer", format: "int64" },
+    seats: { type: "integer", format: "int64" },
   };
   const post = { requestBody: { content: { "application/json": { schema: ref("RoomChange") } } } };
   await learn({ paths: { "/rooms": { post } }, components: { schemas: { RoomChange: { properties } } } });
@@ -52,6 +53,7 @@ test("a new property appears in the form by itself", async () => {
       ["Name", "Unique.", "text", false],
       ["Cost centre", "Who pays.", "text", true],
       ["Guests", "", "edits", true],
+      ["Seats", "", "number", true],
     ],
   );
 });

@@ -35,6 +35,7 @@ type Route struct {
 	In, Out      any     // zero values of the types of body and answer; nil: none, or not JSON
 	Foreseen     any     // the same of the answer to what_if, if it is not the usual one
 	Lines        bool    // the answer has one JSON object per line; any type if Out is nil
+	Upload       bool    // the body has one JSON object per line
 	Zip          bool    // the answer is a zip file
 	File         bool    // the answer is a file that a user has shared
 	Status       int     // of success; 0: 200
