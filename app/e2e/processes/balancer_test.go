@@ -72,6 +72,24 @@ func TestCommandsThroughBalancer(t *testing.T) {
 			t.Errorf("%s: %v, want an error with %q: %s", line, err, want, out)
 		}
 	}
+
+	// A node that has started without a majority still serves the administrator, as behind `kubectl port-forward`.
+	p.kill("n2")
+	p.kill("n1")
+	alone := exec.Command(p.program, "serve", "--config", filepath.Join(p.dir, "n1", "parley.yaml"))
+	if err := alone.Start(); err != nil { // p.start would wait until the node is ready
+		t.Fatal(err)
+	}
+	p.procs["n1"] = alone
+	p.until("a status without a majority", time.Minute, func() bool {
+		out, _ := exec.Command(p.program, "pool", "status", "--dir", dir, "--server", server).CombinedOutput()
+		return regexp.MustCompile(`(?s)n1 .*n2 +down.*n3 +down.*no leader`).Match(out)
+	})
+	bundle := filepath.Join(t.TempDir(), "bundle.zip")
+	through("doctor --bundle " + bundle)
+	if files := unzipped(t, text(t, bundle)); !strings.Contains(files["status.json"], `"down"`) {
+		t.Errorf("the bundle lacks the status:\n%s", files["missing.txt"])
+	}
 }
 
 // nodesIn returns the values of the field node in lines of JSON.

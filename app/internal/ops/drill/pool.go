@@ -109,11 +109,11 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 // chooseEntrance lets the drill go through Options.Server, unless all nodes answer at their own addresses. Only there
 // can it try each node with new clients.
 func (p *Pool) chooseEntrance(ctx context.Context) error {
-	if p.sandbox != nil {
+	if p.sandbox != nil || p.o.Server == "" || p.reachesAllNodes(ctx) {
 		return nil
 	}
 	entrance, err := apiclient.FindEntrance(p.o.Dir, p.o.Server)
-	if err != nil || entrance == nil || p.reachesAllNodes(ctx) {
+	if err != nil || entrance == nil {
 		return err
 	}
 	p.entrance = entrance
