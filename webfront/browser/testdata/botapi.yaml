@@ -38,6 +38,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BotAPIEvent'
           description: one JSON object per line
         default:
@@ -61,7 +64,10 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
-          application/octet-stream: {}
+          application/octet-stream:
+            schema:
+              format: binary
+              type: string
         required: true
       responses:
         "200":
@@ -96,7 +102,10 @@ paths:
       responses:
         "200":
           content:
-            application/octet-stream: {}
+            application/octet-stream:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
@@ -150,6 +159,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BotAPIHeard'
           description: one JSON object per line
         default:
@@ -345,6 +357,7 @@ paths:
               schema:
                 additionalProperties:
                   items:
+                    format: int64
                     type: integer
                   type: array
                 type: object
@@ -439,7 +452,10 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
-          application/octet-stream: {}
+          application/octet-stream:
+            schema:
+              format: binary
+              type: string
         required: true
       responses:
         "200":
@@ -737,6 +753,7 @@ paths:
               schema:
                 additionalProperties:
                   items:
+                    format: int64
                     type: integer
                   type: array
                 type: object
@@ -938,6 +955,7 @@ schemas:
       hidden:
         type: boolean
       id:
+        format: int64
         type: integer
       importer:
         $ref: '#/components/schemas/BotAPIPerson'
@@ -956,11 +974,13 @@ schemas:
       reason:
         type: string
       replaces:
+        format: int64
         type: integer
       replies:
         $ref: '#/components/schemas/BotAPIReplies'
       reply_to:
         description: id of the message that this one answers
+        format: int64
         type: integer
       room:
         type: string
@@ -971,6 +991,7 @@ schemas:
       text:
         type: string
       thread:
+        format: int64
         type: integer
       thread_only:
         description: the reply is shown only in its thread
@@ -980,6 +1001,7 @@ schemas:
       type:
         type: string
       version:
+        format: int64
         type: integer
       withdrawn:
         type: boolean
@@ -987,16 +1009,19 @@ schemas:
   BotAPIFile:
     properties:
       height:
+        format: int64
         type: integer
       id:
         type: string
       name:
         type: string
       size:
+        format: int64
         type: integer
       type:
         type: string
       width:
+        format: int64
         type: integer
     type: object
   BotAPIFollowedThread:
@@ -1004,30 +1029,39 @@ schemas:
       following:
         type: boolean
       from:
+        format: int64
         type: integer
       last:
+        format: int64
         type: integer
       offset:
+        format: int64
         type: integer
       room:
         type: string
       root:
+        format: int64
         type: integer
       unread:
+        format: int64
         type: integer
     type: object
   BotAPIFound:
     properties:
       after:
+        format: int64
         type: integer
       as_of:
+        format: int64
         type: integer
       before:
+        format: int64
         type: integer
       doubt:
         type: string
       files:
         additionalProperties:
+          format: int64
           type: integer
         type: object
       hint:
@@ -1039,14 +1073,18 @@ schemas:
       incomplete:
         type: string
       lost_rooms:
+        format: int64
         type: integer
       more_unsearched:
         type: boolean
       new_after:
+        format: int64
         type: integer
       seen:
+        format: int64
         type: integer
       unsearched_files:
+        format: int64
         type: integer
     type: object
   BotAPIHeard:
@@ -1072,6 +1110,7 @@ schemas:
       hidden:
         type: boolean
       id:
+        format: int64
         type: integer
       importer:
         $ref: '#/components/schemas/BotAPIPerson'
@@ -1086,11 +1125,13 @@ schemas:
       reactions:
         $ref: '#/components/schemas/BotAPIReactions'
       replaces:
+        format: int64
         type: integer
       replies:
         $ref: '#/components/schemas/BotAPIReplies'
       reply_to:
         description: id of the message that this one answers
+        format: int64
         type: integer
       room:
         type: string
@@ -1101,6 +1142,7 @@ schemas:
       text:
         type: string
       thread:
+        format: int64
         type: integer
       thread_only:
         description: the reply is shown only in its thread
@@ -1108,6 +1150,7 @@ schemas:
       title:
         type: string
       version:
+        format: int64
         type: integer
       withdrawn:
         type: boolean
@@ -1123,6 +1166,7 @@ schemas:
       name:
         type: string
       offset:
+        format: int64
         type: integer
       room:
         type: string
@@ -1159,6 +1203,7 @@ schemas:
       hidden:
         type: boolean
       id:
+        format: int64
         type: integer
       importer:
         $ref: '#/components/schemas/BotAPIPerson'
@@ -1173,11 +1218,13 @@ schemas:
       reactions:
         $ref: '#/components/schemas/BotAPIReactions'
       replaces:
+        format: int64
         type: integer
       replies:
         $ref: '#/components/schemas/BotAPIReplies'
       reply_to:
         description: id of the message that this one answers
+        format: int64
         type: integer
       spans:
         items:
@@ -1186,6 +1233,7 @@ schemas:
       text:
         type: string
       thread:
+        format: int64
         type: integer
       thread_only:
         description: the reply is shown only in its thread
@@ -1193,6 +1241,7 @@ schemas:
       title:
         type: string
       version:
+        format: int64
         type: integer
       withdrawn:
         type: boolean
@@ -1212,6 +1261,7 @@ schemas:
         type: string
       reply_to:
         description: id of the message that this one answers
+        format: int64
         type: integer
       story:
         description: 'with a title: a story, which may be longer than a message'
@@ -1238,10 +1288,12 @@ schemas:
   BotAPIOutlinedReply:
     properties:
       id:
+        format: int64
         type: integer
       thread_only:
         type: boolean
       version:
+        format: int64
         type: integer
     type: object
   BotAPIPerson:
@@ -1255,11 +1307,13 @@ schemas:
       name:
         type: string
       picture:
+        format: int64
         type: integer
     type: object
   BotAPIReaction:
     properties:
       count:
+        format: int64
         type: integer
       emoji:
         type: string
@@ -1279,16 +1333,19 @@ schemas:
           type: string
         type: array
       offset:
+        format: int64
         type: integer
     type: object
   BotAPIReplies:
     properties:
       count:
+        format: int64
         type: integer
       last_at:
         format: date-time
         type: string
       offset:
+        format: int64
         type: integer
       people:
         items:
@@ -1325,6 +1382,7 @@ schemas:
       name:
         type: string
       picture:
+        format: int64
         type: integer
       presenter:
         type: boolean
@@ -1350,10 +1408,12 @@ schemas:
         format: date-time
         type: string
       id:
+        format: int64
         type: integer
       in_thread:
         type: boolean
       offset:
+        format: int64
         type: integer
       ok:
         type: boolean
@@ -1369,6 +1429,7 @@ schemas:
   BotAPIThread:
     properties:
       earlier:
+        format: int64
         type: integer
       followed:
         $ref: '#/components/schemas/BotAPIFollowedThread'
@@ -1383,6 +1444,7 @@ schemas:
       replies:
         $ref: '#/components/schemas/BotAPIReplies'
       root:
+        format: int64
         type: integer
     type: object
   BotAPIToken:
@@ -1401,5 +1463,6 @@ schemas:
       file:
         $ref: '#/components/schemas/BotAPIFile'
       received:
+        format: int64
         type: integer
     type: object
