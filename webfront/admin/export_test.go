@@ -15,6 +15,7 @@ type Route struct {
 	Right                 roles.Action
 	Nodes, Recorded       bool
 	Lines, Zip, File      bool
+	Upload                bool
 	In, Out, Foreseen     any
 	Status                int
 	Params                []objects.Param
@@ -24,7 +25,8 @@ type Route struct {
 func Routes(a *API) (out []Route) {
 	for _, r := range a.table {
 		x := Route{Method: r.Method, Path: r.Path, Summary: r.Summary, Right: r.Right, Nodes: r.Nodes, Recorded: r.Recorded, Only: r.Only,
-			Lines: r.Lines, Zip: r.Zip, File: r.File, In: r.In, Out: r.Out, Foreseen: r.Foreseen, Status: r.Status, Params: r.Params}
+			Lines: r.Lines, Zip: r.Zip, File: r.File, Upload: r.Upload, In: r.In, Out: r.Out, Foreseen: r.Foreseen,
+			Status: r.Status, Params: r.Params}
 		if x.Status == 0 {
 			x.Status = http.StatusOK
 		}

@@ -64,9 +64,11 @@ components:
         id:
           type: string
         revision:
+          format: int64
           type: integer
         rooms:
           description: number of rooms that use it
+          format: int64
           type: integer
         trusted:
           description: the page learns the room, the user and the theme, and can add text to the draft
@@ -81,6 +83,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         trusted:
           description: tell the page the room and the user, and let it add text to drafts
@@ -115,6 +118,7 @@ components:
           type: array
         tokens:
           description: number of valid tokens that the pool has issued
+          format: int64
           type: integer
       type: object
     AdminAct:
@@ -140,6 +144,7 @@ components:
           description: 'name of the administrator''s side, or of the one they had left; empty: none'
           type: string
         times:
+          format: int64
           type: integer
         user:
           type: string
@@ -160,6 +165,7 @@ components:
           type: string
         approval:
           description: 'its number: the offset of its event'
+          format: int64
           type: integer
         approvers:
           description: who can approve it now; nobody if it has lapsed
@@ -183,6 +189,7 @@ components:
         message_ids:
           description: the first hundred, unless it clears or removes the room
           items:
+            format: int64
             type: integer
           type: array
         reach:
@@ -203,6 +210,7 @@ components:
     ApprovalEnded:
       properties:
         approval:
+          format: int64
           type: integer
         erasure:
           allOf:
@@ -212,6 +220,7 @@ components:
           description: 'of a removal, for people: where copies stay'
           type: string
         offset:
+          format: int64
           type: integer
       type: object
     ApprovalRule:
@@ -230,6 +239,7 @@ components:
           type: string
         waiting:
           description: requests that the caller can see, without lapsed ones
+          format: int64
           type: integer
       type: object
     Attempt:
@@ -264,12 +274,15 @@ components:
           type: string
         id_floor:
           description: new message ids are above it
+          format: int64
           type: integer
         restore:
           description: the timeline that the last restore began
+          format: int64
           type: integer
         timeline:
           description: 0 until the first restore, recovery or rollback
+          format: int64
           type: integer
         trial:
           description: the pool is a trial copy
@@ -283,12 +296,14 @@ components:
           description: only in the last line
         seconds:
           description: how long the backup has taken so far
+          format: int64
           type: integer
       type: object
     BackupResult:
       properties:
         bytes:
           description: the size of the file
+          format: int64
           type: integer
         encrypted:
           type: boolean
@@ -297,9 +312,11 @@ components:
           type: string
         first:
           description: the first event in the file
+          format: int64
           type: integer
         last:
           description: the last event in the file
+          format: int64
           type: integer
         node:
           description: the node that has written the backup
@@ -319,9 +336,11 @@ components:
           type: string
         shared_files:
           description: how many shared files it contains
+          format: int64
           type: integer
         shared_missing:
           description: how many shared files no node could supply
+          format: int64
           type: integer
         to:
           description: the directory, or s3://BUCKET/DIR
@@ -337,6 +356,7 @@ components:
           type: string
         at:
           description: 'when it began, in seconds since 1970; 0: the log records none'
+          format: int64
           type: integer
         by:
           description: the administrator, or the node with a schedule
@@ -413,6 +433,7 @@ components:
         hidden:
           type: boolean
         id:
+          format: int64
           type: integer
         importer:
           $ref: '#/components/schemas/BotAPIPerson'
@@ -431,11 +452,13 @@ components:
         reason:
           type: string
         replaces:
+          format: int64
           type: integer
         replies:
           $ref: '#/components/schemas/BotAPIReplies'
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         room:
           type: string
@@ -446,6 +469,7 @@ components:
         text:
           type: string
         thread:
+          format: int64
           type: integer
         thread_only:
           description: the reply is shown only in its thread
@@ -455,6 +479,7 @@ components:
         type:
           type: string
         version:
+          format: int64
           type: integer
         withdrawn:
           type: boolean
@@ -462,16 +487,19 @@ components:
     BotAPIFile:
       properties:
         height:
+          format: int64
           type: integer
         id:
           type: string
         name:
           type: string
         size:
+          format: int64
           type: integer
         type:
           type: string
         width:
+          format: int64
           type: integer
       type: object
     BotAPIFollowedThread:
@@ -479,30 +507,39 @@ components:
         following:
           type: boolean
         from:
+          format: int64
           type: integer
         last:
+          format: int64
           type: integer
         offset:
+          format: int64
           type: integer
         room:
           type: string
         root:
+          format: int64
           type: integer
         unread:
+          format: int64
           type: integer
       type: object
     BotAPIFound:
       properties:
         after:
+          format: int64
           type: integer
         as_of:
+          format: int64
           type: integer
         before:
+          format: int64
           type: integer
         doubt:
           type: string
         files:
           additionalProperties:
+            format: int64
             type: integer
           type: object
         hint:
@@ -514,14 +551,18 @@ components:
         incomplete:
           type: string
         lost_rooms:
+          format: int64
           type: integer
         more_unsearched:
           type: boolean
         new_after:
+          format: int64
           type: integer
         seen:
+          format: int64
           type: integer
         unsearched_files:
+          format: int64
           type: integer
       type: object
     BotAPIHeard:
@@ -547,6 +588,7 @@ components:
         hidden:
           type: boolean
         id:
+          format: int64
           type: integer
         importer:
           $ref: '#/components/schemas/BotAPIPerson'
@@ -561,11 +603,13 @@ components:
         reactions:
           $ref: '#/components/schemas/BotAPIReactions'
         replaces:
+          format: int64
           type: integer
         replies:
           $ref: '#/components/schemas/BotAPIReplies'
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         room:
           type: string
@@ -576,6 +620,7 @@ components:
         text:
           type: string
         thread:
+          format: int64
           type: integer
         thread_only:
           description: the reply is shown only in its thread
@@ -583,6 +628,7 @@ components:
         title:
           type: string
         version:
+          format: int64
           type: integer
         withdrawn:
           type: boolean
@@ -598,6 +644,7 @@ components:
         name:
           type: string
         offset:
+          format: int64
           type: integer
         room:
           type: string
@@ -634,6 +681,7 @@ components:
         hidden:
           type: boolean
         id:
+          format: int64
           type: integer
         importer:
           $ref: '#/components/schemas/BotAPIPerson'
@@ -648,11 +696,13 @@ components:
         reactions:
           $ref: '#/components/schemas/BotAPIReactions'
         replaces:
+          format: int64
           type: integer
         replies:
           $ref: '#/components/schemas/BotAPIReplies'
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         spans:
           items:
@@ -661,6 +711,7 @@ components:
         text:
           type: string
         thread:
+          format: int64
           type: integer
         thread_only:
           description: the reply is shown only in its thread
@@ -668,6 +719,7 @@ components:
         title:
           type: string
         version:
+          format: int64
           type: integer
         withdrawn:
           type: boolean
@@ -687,6 +739,7 @@ components:
           type: string
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         story:
           description: 'with a title: a story, which may be longer than a message'
@@ -713,10 +766,12 @@ components:
     BotAPIOutlinedReply:
       properties:
         id:
+          format: int64
           type: integer
         thread_only:
           type: boolean
         version:
+          format: int64
           type: integer
       type: object
     BotAPIPerson:
@@ -730,11 +785,13 @@ components:
         name:
           type: string
         picture:
+          format: int64
           type: integer
       type: object
     BotAPIReaction:
       properties:
         count:
+          format: int64
           type: integer
         emoji:
           type: string
@@ -754,16 +811,19 @@ components:
             type: string
           type: array
         offset:
+          format: int64
           type: integer
       type: object
     BotAPIReplies:
       properties:
         count:
+          format: int64
           type: integer
         last_at:
           format: date-time
           type: string
         offset:
+          format: int64
           type: integer
         people:
           items:
@@ -800,6 +860,7 @@ components:
         name:
           type: string
         picture:
+          format: int64
           type: integer
         presenter:
           type: boolean
@@ -825,10 +886,12 @@ components:
           format: date-time
           type: string
         id:
+          format: int64
           type: integer
         in_thread:
           type: boolean
         offset:
+          format: int64
           type: integer
         ok:
           type: boolean
@@ -844,6 +907,7 @@ components:
     BotAPIThread:
       properties:
         earlier:
+          format: int64
           type: integer
         followed:
           $ref: '#/components/schemas/BotAPIFollowedThread'
@@ -858,6 +922,7 @@ components:
         replies:
           $ref: '#/components/schemas/BotAPIReplies'
         root:
+          format: int64
           type: integer
       type: object
     BotAPIToken:
@@ -876,11 +941,13 @@ components:
         file:
           $ref: '#/components/schemas/BotAPIFile'
         received:
+          format: int64
           type: integer
       type: object
     BotRemoved:
       properties:
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -927,6 +994,7 @@ components:
             $ref: '#/components/schemas/RoomName'
           type: array
         and_count:
+          format: int64
           type: integer
         between:
           description: the first 10 rooms of the first side
@@ -934,6 +1002,7 @@ components:
             $ref: '#/components/schemas/RoomName'
           type: array
         between_count:
+          format: int64
           type: integer
         name:
           description: the display name, or else the address
@@ -975,33 +1044,42 @@ components:
     CaseCount:
       properties:
         file_bytes:
+          format: int64
           type: integer
         files:
           description: that were shared, and that the pool still has
+          format: int64
           type: integer
         hits:
           description: versions of messages that have the terms, also withheld ones
+          format: int64
           type: integer
         listed:
           description: messages that are only listed; messages leaves them out
+          format: int64
           type: integer
         messages:
           description: each correction and withdrawal counts
+          format: int64
           type: integer
         notes:
           description: who is left out, such as earlier owners; one note a line
           type: string
         people:
           description: who wrote them
+          format: int64
           type: integer
         rooms:
           description: with these messages
+          format: int64
           type: integer
         withheld:
           description: messages in withheld rooms, which the other numbers leave out
+          format: int64
           type: integer
         withheld_messages:
           description: single messages, with versions and quotations
+          format: int64
           type: integer
       type: object
     Category:
@@ -1050,6 +1128,7 @@ components:
           type: boolean
         file_bytes:
           description: size of the files of its rooms
+          format: int64
           type: integer
         file_quota:
           description: 'maximum total size of the files of its rooms; empty: no limit'
@@ -1065,14 +1144,18 @@ components:
           type: boolean
         keep_at_least_days:
           description: 'days before which nothing erases a message or file of its rooms; 0: none'
+          format: int64
           type: integer
         retention_days:
           description: 'days for which messages of its rooms are kept; 0: for ever'
+          format: int64
           type: integer
         revision:
+          format: int64
           type: integer
         rooms:
           description: number of rooms
+          format: int64
           type: integer
         silenced:
           description: 'why posts are blocked now, at least in some rooms; empty: they are not'
@@ -1117,15 +1200,18 @@ components:
           type: boolean
         keep_at_least_days:
           description: 'days before which nothing erases a message or file, at most retention_days; 0: none. A lower number applies only to later messages'
+          format: int64
           type: integer
         name:
           description: unique in the pool, at most 256 characters; required in a new category
           type: string
         retention_days:
           description: '1 to 36525; 0: for ever'
+          format: int64
           type: integer
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
       type: object
     CategoryGap:
@@ -1139,6 +1225,7 @@ components:
           type: string
         keep_at_least_days:
           description: 'the minimum retention; 0: none'
+          format: int64
           type: integer
       type: object
     ClearRoom:
@@ -1169,15 +1256,18 @@ components:
           description: 'counted in the source; absent: they were not compared'
         doubled:
           description: messages that it has more than once
+          format: int64
           type: integer
         equal:
           description: both sides have the same hash, and no content is missing
           type: boolean
         found:
           description: messages in the source, with those that the converter has left out
+          format: int64
           type: integer
         missing:
           description: messages that the pool has never had
+          format: int64
           type: integer
         name:
           type: string
@@ -1223,6 +1313,7 @@ components:
           type: boolean
         revision:
           description: '0: not set, the values are defaults'
+          format: int64
           type: integer
         run_interval:
           description: interval between two runs, such as 15m0s
@@ -1251,6 +1342,7 @@ components:
           type: boolean
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         run_interval:
           description: 1 minute to 30 days, as 15m, 1h30m or [days.]hh:mm:ss; default 15 minutes
@@ -1263,9 +1355,11 @@ components:
           type: boolean
         barriers:
           description: information barriers
+          format: int64
           type: integer
         categories:
           description: all categories
+          format: int64
           type: integer
         gaps:
           description: categories without an archive or a minimum retention, by name
@@ -1274,14 +1368,18 @@ components:
           type: array
         holds:
           description: legal holds in force
+          format: int64
           type: integer
         open_requests:
           description: requests that the caller can see, without lapsed ones
+          format: int64
           type: integer
         open_review_items:
           description: items that are not closed
+          format: int64
           type: integer
         overdue_review_items:
+          format: int64
           type: integer
         review_problems:
           description: for people, with what to do
@@ -1298,6 +1396,7 @@ components:
           type: array
         waiting_crossings:
           description: wall crossings that wait for an approval
+          format: int64
           type: integer
       type: object
     Condition:
@@ -1321,6 +1420,7 @@ components:
       properties:
         default_chat_history:
           description: messages that a client gets at a join, 1 to 500
+          format: int64
           type: integer
         effective:
           description: 'it applies to the pool: the most specific scope wins as a whole'
@@ -1331,30 +1431,37 @@ components:
         identity:
           type: string
         max_file_size_kb:
+          format: int64
           type: integer
         message_size_limit:
           description: bytes of UTF-8 text
+          format: int64
           type: integer
         participant_update_limit:
           description: a room with more users shows no roster
+          format: int64
           type: integer
         revision:
           description: '0: not set, the values are defaults'
+          format: int64
           type: integer
         room_management_url:
           description: 'empty: the pool''s own pages'
           type: string
         search_limit:
           description: maximum number of results of a search
+          format: int64
           type: integer
         story_size_limit:
           description: bytes of UTF-8 text
+          format: int64
           type: integer
       type: object
     ConfigurationChange:
       properties:
         default_chat_history:
           description: 1 to 500, default 30
+          format: int64
           type: integer
         file_quota:
           description: 'maximum total size of all files of the pool, such as 500 GB or 2TB; 0 (default): no limit'
@@ -1364,24 +1471,30 @@ components:
           type: string
         max_file_size_kb:
           description: 0 to 4294967295, default 20000
+          format: int64
           type: integer
         message_size_limit:
           description: 128 to 64000, default 8000
+          format: int64
           type: integer
         participant_update_limit:
           description: 0 to 1000000, default 75
+          format: int64
           type: integer
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         room_management_url:
           description: http or https, default empty
           type: string
         search_limit:
           description: 1 to 10000, default 999
+          format: int64
           type: integer
         story_size_limit:
           description: 128 to 64000, default 64000
+          format: int64
           type: integer
       type: object
     ContentPolicy:
@@ -1414,8 +1527,10 @@ components:
           description: a line may have AND, OR, NOT and NEAR/5
           type: boolean
         revision:
+          format: int64
           type: integer
         term_count:
+          format: int64
           type: integer
         terms:
           description: not in a list of policies
@@ -1463,6 +1578,7 @@ components:
           type: boolean
         revision:
           description: fail if the policy has another revision
+          format: int64
           type: integer
         terms:
           description: each a word, prefix*, phrase, /pattern/ or !exception
@@ -1485,6 +1601,7 @@ components:
       properties:
         erased:
           description: skipped, because the author's text was erased or replaced
+          format: int64
           type: integer
         files:
           allOf:
@@ -1492,15 +1609,19 @@ components:
           description: only for a policy that checks files
         imported:
           description: 'imported messages that were skipped: 0 since release 0.6'
+          format: int64
           type: integer
         imported_checked:
           description: of the checked messages, those that were imported
+          format: int64
           type: integer
         matched:
           description: of these, those that match
+          format: int64
           type: integer
         messages:
           description: versions of messages that were checked
+          format: int64
           type: integer
         needs_approval:
           description: what in the change needs four-eyes approval
@@ -1516,6 +1637,7 @@ components:
           type: array
         terms_without_hits:
           description: the others, without exceptions
+          format: int64
           type: integer
         what_if:
           type: boolean
@@ -1541,6 +1663,7 @@ components:
         last:
           type: string
         messages:
+          format: int64
           type: integer
       type: object
     Crosser:
@@ -1565,6 +1688,7 @@ components:
         reason:
           type: string
         revision:
+          format: int64
           type: integer
         room_id:
           type: string
@@ -1587,6 +1711,7 @@ components:
       properties:
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         user:
           description: 'who crosses: an address or a display name; required'
@@ -1607,15 +1732,18 @@ components:
           type: object
         message_id:
           description: a message of that room that it is about
+          format: int64
           type: integer
         more:
           description: further events of that kind which the person caused at once, as in an import
+          format: int64
           type: integer
         name:
           description: for people
           type: string
         offset:
           description: of its event; of the first one, if there are more
+          format: int64
           type: integer
         room_id:
           type: string
@@ -1638,6 +1766,7 @@ components:
           type: string
         offset:
           description: of the event that began the pause
+          format: int64
           type: integer
         since:
           type: string
@@ -1676,6 +1805,7 @@ components:
           description: for people
           type: string
         offset:
+          format: int64
           type: integer
         text:
           description: the same as changed, for people
@@ -1685,9 +1815,11 @@ components:
       properties:
         accounts:
           description: that have a device password
+          format: int64
           type: integer
         by_front_ends:
           description: devices that are signed in by the word of a trusted front end
+          format: int64
           type: integer
         required:
           description: SIP devices can sign in only with device passwords
@@ -1705,6 +1837,7 @@ components:
           type: string
         index_marker:
           description: the last marker of the verifiable index on this node
+          format: int64
           type: integer
         index_root:
           description: the root that this node has computed there, in hex
@@ -1712,6 +1845,7 @@ components:
         node:
           type: string
         offset:
+          format: int64
           type: integer
         state:
           description: 'hexadecimal hash of the room state; empty: only the log can be compared'
@@ -1724,6 +1858,7 @@ components:
       properties:
         accounts:
           description: at the last good sync
+          format: int64
           type: integer
         address_from:
           description: 'empty: msRTCSIP-PrimaryUserAddress, proxyAddresses, mail'
@@ -1732,6 +1867,7 @@ components:
           type: array
         age_seconds:
           description: since the last good sync
+          format: int64
           type: integer
         base:
           type: string
@@ -1763,6 +1899,7 @@ components:
           type: string
         groups:
           description: at the last good sync
+          format: int64
           type: integer
         kept_access:
           description: warnings about access that no sync ends
@@ -1789,12 +1926,14 @@ components:
           type: string
         odd:
           description: entries that were set aside, or not taken as they are
+          format: int64
           type: integer
         pending:
           allOf:
             - $ref: '#/components/schemas/PendingLeavers'
           description: only between nodes
         revision:
+          format: int64
           type: integer
         set_aside:
           description: the first 100 odd entries
@@ -1819,6 +1958,7 @@ components:
           type: string
         units:
           description: at the last good sync
+          format: int64
           type: integer
         unknown_state:
           description: accounts whose state cannot be read
@@ -1869,6 +2009,7 @@ components:
       properties:
         changed:
           description: events
+          format: int64
           type: integer
         changes:
           description: the first 200, for people
@@ -1876,24 +2017,32 @@ components:
             type: string
           type: array
         created:
+          format: int64
           type: integer
         disabled:
+          format: int64
           type: integer
         enabled:
+          format: int64
           type: integer
         joined:
+          format: int64
           type: integer
         left:
+          format: int64
           type: integer
         renamed:
+          format: int64
           type: integer
         updated:
+          format: int64
           type: integer
       type: object
     DirectoryImported:
       properties:
         changed:
           description: events that were written, or would be with what_if
+          format: int64
           type: integer
         coverage:
           description: 'for people: whose messages are less protected afterwards'
@@ -1907,8 +2056,10 @@ components:
           type: array
         offset:
           description: 'offset of the last event; 0: none'
+          format: int64
           type: integer
         rows:
+          format: int64
           type: integer
         unconfirmed:
           description: nodes that have not applied it yet, and why
@@ -1925,6 +2076,7 @@ components:
       properties:
         changed:
           description: pictures that were copied or removed
+          format: int64
           type: integer
         example:
           description: an account with an unreadable picture, and the cause
@@ -1934,18 +2086,22 @@ components:
           type: string
         unreadable:
           description: pictures that are too large, or no JPEG, PNG or GIF
+          format: int64
           type: integer
         waiting:
           description: left for the next sync
+          format: int64
           type: integer
       type: object
     DirectoryRun:
       properties:
         accounts:
           description: in the directory
+          format: int64
           type: integer
         changed:
           description: events
+          format: int64
           type: integer
         changes:
           description: the first 200, for people
@@ -1962,10 +2118,12 @@ components:
           type: array
         created:
           description: accounts, groups and units
+          format: int64
           type: integer
         directory:
           type: string
         disabled:
+          format: int64
           type: integer
         duplicates:
           description: 'for people: who may have a second account afterwards'
@@ -1973,6 +2131,7 @@ components:
             type: string
           type: array
         enabled:
+          format: int64
           type: integer
         entries:
           allOf:
@@ -1989,9 +2148,11 @@ components:
           type: string
         groups:
           description: in the directory
+          format: int64
           type: integer
         joined:
           description: new memberships
+          format: int64
           type: integer
         kept_access:
           description: warnings about access that no sync ends
@@ -2000,6 +2161,7 @@ components:
           type: array
         left:
           description: memberships that end
+          format: int64
           type: integer
         meanwhile:
           allOf:
@@ -2017,9 +2179,11 @@ components:
           type: boolean
         odd:
           description: entries that were set aside, or not taken as they are
+          format: int64
           type: integer
         offset:
           description: 'of the last event; 0: none'
+          format: int64
           type: integer
         pictures:
           $ref: '#/components/schemas/DirectoryPictures'
@@ -2030,6 +2194,7 @@ components:
           type: array
         renamed:
           description: accounts with a new address
+          format: int64
           type: integer
         set_aside:
           description: the first 100 odd entries
@@ -2038,6 +2203,7 @@ components:
           type: array
         signed_out:
           description: sign-ins that end because of a changed password
+          format: int64
           type: integer
         stopped:
           description: it waits for a confirmation; the counts are those of the whole sync
@@ -2055,6 +2221,7 @@ components:
           type: string
         units:
           description: in the directory
+          format: int64
           type: integer
         unknown_state:
           description: accounts whose state cannot be read
@@ -2068,6 +2235,7 @@ components:
           type: array
         updated:
           description: accounts, groups and units with other changes
+          format: int64
           type: integer
         walls:
           description: who is on both sides of a barrier or changes side; missing sides
@@ -2080,6 +2248,7 @@ components:
     DirectoryTotals:
       properties:
         imported:
+          format: int64
           type: integer
         reasons:
           description: the most frequent first
@@ -2088,9 +2257,11 @@ components:
           type: array
         skipped:
           description: the sum of the counts of the reasons
+          format: int64
           type: integer
         total:
           description: imported plus skipped
+          format: int64
           type: integer
       type: object
     DownloadStatus:
@@ -2126,14 +2297,18 @@ components:
           type: array
         contents:
           description: stored contents that belong to no file, on this node or in the bucket
+          format: int64
           type: integer
         file_bytes:
+          format: int64
           type: integer
         files:
           description: shared files that no message links to, or only expired messages
+          format: int64
           type: integer
         messages:
           description: expired messages of all rooms, including those that wait for a feed
+          format: int64
           type: integer
         rooms:
           description: rooms with expired messages or due files, by name
@@ -2149,12 +2324,15 @@ components:
     DueRoom:
       properties:
         files:
+          format: int64
           type: integer
         held:
           description: further expired messages that a legal hold or a minimum retention keeps
+          format: int64
           type: integer
         messages:
           description: expired messages that nothing keeps
+          format: int64
           type: integer
         name:
           type: string
@@ -2165,6 +2343,7 @@ components:
           type: string
         waiting:
           description: those of them that are purged only after a feed has delivered them
+          format: int64
           type: integer
       type: object
     DuplicateAccount:
@@ -2197,6 +2376,7 @@ components:
       properties:
         erased:
           description: messages that it erases or replaces, or that expire by it at once
+          format: int64
           type: integer
         people:
           description: who loses coverage, by address; at most 1000
@@ -2205,15 +2385,18 @@ components:
           type: array
         people_count:
           description: the number of all these people
+          format: int64
           type: integer
         released:
           description: messages that leave a legal hold
+          format: int64
           type: integer
         replacement:
           description: the text that is put in the place of the messages
           type: string
         room_count:
           description: the number of all these rooms
+          format: int64
           type: integer
         rooms:
           description: that have such messages, those with the most first; at most 1000
@@ -2230,6 +2413,7 @@ components:
           type: string
         uncounted_rooms:
           description: rooms that it reaches, and that were too long to count
+          format: int64
           type: integer
       type: object
     Endpoint:
@@ -2246,6 +2430,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         sip_address:
           description: required
@@ -2265,10 +2450,12 @@ components:
       properties:
         offset:
           description: of one such event
+          format: int64
           type: integer
         offsets:
           description: of the events that record the searches; at most 100
           items:
+            format: int64
             type: integer
           type: array
       type: object
@@ -2276,6 +2463,7 @@ components:
       properties:
         count:
           description: missing if it could reveal a report or a flag
+          format: int64
           type: integer
         kind:
           type: string
@@ -2333,6 +2521,7 @@ components:
     FactorsReset:
       properties:
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -2343,6 +2532,7 @@ components:
           type: string
         backlog:
           description: events after the last receipt
+          format: int64
           type: integer
         categories:
           items:
@@ -2353,16 +2543,20 @@ components:
           type: string
         cut_first:
           description: 'first event of the cut that is being delivered; 0: none'
+          format: int64
           type: integer
         cut_last:
+          format: int64
           type: integer
         epoch:
+          format: int64
           type: integer
         every:
           description: 'time between two deliveries; 0s: deliver as events come'
           type: string
         failures:
           description: attempts that failed since the last success
+          format: int64
           type: integer
         feed:
           type: string
@@ -2374,6 +2568,7 @@ components:
           type: string
         held_files:
           description: files in the deliveries under legal hold, without proofs
+          format: int64
           type: integer
         holds_checked:
           description: when held files without a lock were last all checked
@@ -2406,12 +2601,15 @@ components:
           type: string
         max_events:
           description: 'maximum number of events in a cut; 0: the default'
+          format: int64
           type: integer
         missing_held_files:
           description: files and proofs gone before their hold
+          format: int64
           type: integer
         offset:
           description: of the last receipt
+          format: int64
           type: integer
         oldest_age_seconds:
           type: number
@@ -2430,8 +2628,10 @@ components:
           type: string
         retired_up_to:
           description: deliveries up to this event may be deleted
+          format: int64
           type: integer
         revision:
+          format: int64
           type: integer
         rooms:
           description: 'only events in these rooms or categories; both empty: all'
@@ -2487,6 +2687,7 @@ components:
             type: string
           type: array
         max_events:
+          format: int64
           type: integer
         options:
           additionalProperties:
@@ -2495,6 +2696,7 @@ components:
           type: object
         revision:
           description: fail if the feed has changed since this revision
+          format: int64
           type: integer
         rooms:
           description: 'names, addresses or GUIDs; empty: all'
@@ -2509,6 +2711,7 @@ components:
       properties:
         max_events:
           description: events in the open delivery then, fewer than it has
+          format: int64
           type: integer
       type: object
     FeedDelivery:
@@ -2517,13 +2720,16 @@ components:
           description: time of the receipt
           type: string
         bytes:
+          format: int64
           type: integer
         first:
+          format: int64
           type: integer
         folder:
           description: 'in a locked bucket, as s3://BUCKET/FOLDER; absent: the feed had another target'
           type: string
         last:
+          format: int64
           type: integer
         lock_mode:
           description: compliance or governance
@@ -2543,6 +2749,7 @@ components:
     FeedFile:
       properties:
         bytes:
+          format: int64
           type: integer
         corrected_later:
           allOf:
@@ -2559,6 +2766,7 @@ components:
           type: string
         first:
           description: of the cut that has ended
+          format: int64
           type: integer
         imported_later:
           allOf:
@@ -2568,17 +2776,20 @@ components:
           description: the case has guests; only version 7 lists them
           type: boolean
         last:
+          format: int64
           type: integer
         name:
           description: 'name in the receipt; empty: the range had nothing to write'
           type: string
         not_in_format:
           additionalProperties:
+            format: int64
             type: integer
           description: events that the format omits; csv omits none
           type: object
         only_signed:
           description: events that only the signature vouches for
+          format: int64
           type: integer
         sha256:
           type: string
@@ -2618,12 +2829,14 @@ components:
           type: object
         retired_up_to:
           description: deliveries up to this event may be deleted
+          format: int64
           type: integer
       type: object
     FeedRelease:
       properties:
         mails:
           description: how many the server has refused, as the status of the feed says
+          format: int64
           type: integer
         reason:
           description: where they are archived, or why they are given up
@@ -2639,11 +2852,13 @@ components:
       properties:
         deliveries:
           description: up to the date, including those that were retired before
+          format: int64
           type: integer
         feed:
           type: string
         last:
           description: the last event in them
+          format: int64
           type: integer
         last_at:
           description: time of their last receipt
@@ -2658,11 +2873,14 @@ components:
           type: string
         backlog:
           description: events after the last receipt
+          format: int64
           type: integer
         epoch:
+          format: int64
           type: integer
         failures:
           description: attempts that failed since the last success
+          format: int64
           type: integer
         feed:
           type: string
@@ -2671,6 +2889,7 @@ components:
           type: string
         held_files:
           description: files in the deliveries under legal hold, without proofs
+          format: int64
           type: integer
         holds_checked:
           description: when held files without a lock were last all checked
@@ -2686,9 +2905,11 @@ components:
           type: string
         missing_held_files:
           description: files and proofs gone before their hold
+          format: int64
           type: integer
         offset:
           description: of the last receipt
+          format: int64
           type: integer
         oldest_age_seconds:
           type: number
@@ -2714,25 +2935,32 @@ components:
       properties:
         failed:
           description: damaged files, and those that have reached a limit of the reader
+          format: int64
           type: integer
         "on":
           type: boolean
         other_type:
           description: files of a type for which there is no reader
+          format: int64
           type: integer
         partly_read:
           description: the text is too long, or a part of the file is unreadable
+          format: int64
           type: integer
         password:
           description: encrypted files
+          format: int64
           type: integer
         read:
+          format: int64
           type: integer
         scan:
           description: files with only pictures
+          format: int64
           type: integer
         waiting:
           description: files that have not been read yet
+          format: int64
           type: integer
         waits_for_upgrade:
           description: reading begins with pool upgrade finish
@@ -2742,11 +2970,13 @@ components:
       properties:
         caused_by:
           description: 'only of a consequence, which needs no action: the id of its cause'
+          format: int64
           type: integer
         check:
           type: string
         id:
           description: only of a cause that has consequences
+          format: int64
           type: integer
         nodes:
           description: 'that it is about; empty: the pool'
@@ -2801,11 +3031,14 @@ components:
             $ref: '#/components/schemas/MessageLink'
           type: array
         message_id:
+          format: int64
           type: integer
         newest:
           description: message_id of the newest version, which users see; without it, it is this one
+          format: int64
           type: integer
         offset:
+          format: int64
           type: integer
         pinned:
           description: only of a first version
@@ -2817,9 +3050,11 @@ components:
           type: array
         replaces:
           description: message_id of the message that this one corrects, or that its author has withdrawn
+          format: int64
           type: integer
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         room:
           type: string
@@ -2880,6 +3115,7 @@ components:
     Granted:
       properties:
         offset:
+          format: int64
           type: integer
         policy:
           type: string
@@ -2924,12 +3160,14 @@ components:
         name:
           type: string
         revision:
+          format: int64
           type: integer
         unit:
           description: 'distinguished name of the organisational unit; empty: the top'
           type: string
         users:
           description: number of users in it, including those of its groups
+          format: int64
           type: integer
         walls:
           description: 'for people: the sides of information barriers that it is, or is part of'
@@ -2952,6 +3190,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         unit:
           description: 'organisational unit; empty: the top'
@@ -2960,17 +3199,20 @@ components:
     Guess:
       properties:
         last:
+          format: int64
           type: integer
         source:
           description: address of the client's host
           type: string
         streak:
           description: like wrong, but kept while the source has any wrong passwords
+          format: int64
           type: integer
         user:
           type: string
         wrong:
           description: wrong passwords since the last right one
+          format: int64
           type: integer
       type: object
     HeldGroup:
@@ -3008,6 +3250,7 @@ components:
           type: string
         from_offset:
           description: 'messages whose event has this offset or a higher one; 0: all'
+          format: int64
           type: integer
         groups:
           description: the groups in user_uri
@@ -3038,6 +3281,7 @@ components:
         released_by:
           type: string
         revision:
+          format: int64
           type: integer
         rooms:
           description: 'messages in these rooms or categories; both empty: all'
@@ -3050,6 +3294,7 @@ components:
           type: string
         since:
           description: offset of the event that set it
+          format: int64
           type: integer
         start_date:
           description: 'posted at or after; empty: open'
@@ -3083,6 +3328,7 @@ components:
           description: 'RFC 3339; empty: open'
           type: string
         from_offset:
+          format: int64
           type: integer
         reason:
           description: for people, at most 4096 bytes
@@ -3092,6 +3338,7 @@ components:
           type: string
         revision:
           description: fail if the hold has changed since this revision
+          format: int64
           type: integer
         rooms:
           description: 'names, addresses or GUIDs; empty: all'
@@ -3122,6 +3369,7 @@ components:
           type: array
         up_to:
           description: 'the node has looked for the deliveries up to this event; 0: it cannot tell'
+          format: int64
           type: integer
         whole:
           description: deliveries of which it has all files
@@ -3164,6 +3412,7 @@ components:
           type: boolean
         line:
           description: line of the file, for messages
+          format: int64
           type: integer
         member_of:
           description: groups to which the object is added
@@ -3196,6 +3445,7 @@ components:
         last:
           type: string
         messages:
+          format: int64
           type: integer
       type: object
     IndirectAccess:
@@ -3214,6 +3464,7 @@ components:
           description: the display name, or else the address
           type: string
         room_count:
+          format: int64
           type: integer
         rooms:
           description: the first 10 of a side that the account then used, or the feed selects
@@ -3224,6 +3475,7 @@ components:
           description: 'name of their side, or of the one they had left; empty: none'
           type: string
         times:
+          format: int64
           type: integer
         to_review:
           description: it qualifies the verdict of the signed report
@@ -3255,6 +3507,7 @@ components:
           description: 'of could_read: member, group (also a unit, a domain or everyone), open or crossing'
           type: string
         times:
+          format: int64
           type: integer
         to:
           description: 'its end, or the last time; empty: the person still can'
@@ -3349,6 +3602,7 @@ components:
           type: string
         line:
           description: '0: there is no list'
+          format: int64
           type: integer
         link:
           description: to pass on, if no mail is sent
@@ -3419,6 +3673,7 @@ components:
           type: boolean
         message_id:
           description: the version under review, if the text was posted
+          format: int64
           type: integer
         note:
           description: of the last verdict, for people
@@ -3479,12 +3734,14 @@ components:
       properties:
         count:
           description: the number of items
+          format: int64
           type: integer
         items:
           items:
             type: string
           type: array
         offset:
+          format: int64
           type: integer
         verdict:
           type: string
@@ -3532,6 +3789,7 @@ components:
           type: string
         count:
           description: missing if they are not counted; there may then be none
+          format: int64
           type: integer
         kind:
           type: string
@@ -3560,18 +3818,21 @@ components:
           type: string
         revoked_from:
           description: 'its checkpoints of this size or more are not valid; 0: it is not revoked'
+          format: int64
           type: integer
         signed_next:
           description: it signed its successor, and so checks that key's proofs too
           type: boolean
         since:
           description: 'event that made it the active key; 0: the first key'
+          format: int64
           type: integer
         state:
           description: signs, ready (on a node and never used), replaced or revoked
           type: string
         until:
           description: 'event that replaced it; 0: none'
+          format: int64
           type: integer
       type: object
     Leaver:
@@ -3665,6 +3926,7 @@ components:
           type: object
         asked_ms:
           description: the clock of the node that asked it, halfway between the question and the answer
+          format: int64
           type: integer
         backup:
           allOf:
@@ -3672,24 +3934,30 @@ components:
           description: only of the node that makes the scheduled backups
         certificate_not_after:
           description: when its certificate ends, in seconds since 1970
+          format: int64
           type: integer
         clock_ms:
           description: its clock, in milliseconds since 1970
+          format: int64
           type: integer
         disk_free:
           description: bytes that it may still write to its data disk
+          format: int64
           type: integer
         disk_size:
           description: 'bytes; 0: not known'
+          format: int64
           type: integer
         error:
           description: why the rest is not known
           type: string
         growth_days:
           description: days of readings; a forecast needs 8
+          format: int64
           type: integer
         growth_per_day:
           description: bytes by which its data disk fills in a day
+          format: int64
           type: integer
         jobs:
           description: its background jobs
@@ -3709,6 +3977,7 @@ components:
           type: array
         public_certificate_not_after:
           description: the same of its certificate for browsers and SIP clients, if it has one
+          format: int64
           type: integer
         set_aside:
           description: subdirectories of its data directory with old data
@@ -3722,6 +3991,7 @@ components:
           type: object
         spare_voters:
           description: 'how many more voters the pool can lose; less than 0: it has no majority'
+          format: int64
           type: integer
         unusual:
           description: settings that are unusual, and what they mean
@@ -3740,6 +4010,7 @@ components:
           type: string
         message_id:
           description: of one version; the mark applies to all versions
+          format: int64
           type: integer
         reason:
           description: empty if there is none, or it was erased
@@ -3756,10 +4027,12 @@ components:
           description: 'produce or withhold; empty: unmark'
           type: string
         message_id:
+          format: int64
           type: integer
         message_ids:
           description: further messages of the room; at most 1000 in all
           items:
+            format: int64
             type: integer
           type: array
         reason:
@@ -3775,8 +4048,10 @@ components:
           type: string
         messages:
           description: how many were marked or unmarked
+          format: int64
           type: integer
         offset:
+          format: int64
           type: integer
       type: object
     Matter:
@@ -3810,6 +4085,7 @@ components:
           type: string
         offset:
           description: of the event that records the read
+          format: int64
           type: integer
         purpose:
           description: empty if there is none, or it was erased
@@ -3833,6 +4109,7 @@ components:
           type: boolean
         voters:
           description: 'after remove and demote: how many voters run'
+          format: int64
           type: integer
         was:
           description: the address that it had before
@@ -3907,11 +4184,14 @@ components:
             $ref: '#/components/schemas/MessageLink'
           type: array
         message_id:
+          format: int64
           type: integer
         newest:
           description: message_id of the newest version, which users see; without it, it is this one
+          format: int64
           type: integer
         offset:
+          format: int64
           type: integer
         pinned:
           description: only of a first version
@@ -3923,9 +4203,11 @@ components:
           type: array
         replaces:
           description: message_id of the message that this one corrects, or that its author has withdrawn
+          format: int64
           type: integer
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         room:
           type: string
@@ -3979,6 +4261,7 @@ components:
           description: it was posted in another system
           type: boolean
         message_id:
+          format: int64
           type: integer
         more:
           description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
@@ -3986,9 +4269,11 @@ components:
             type: string
           type: array
         offset:
+          format: int64
           type: integer
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         text:
           description: empty if it was removed
@@ -4010,12 +4295,14 @@ components:
       properties:
         messages:
           description: number of messages removed by this request; each version of a message counts
+          format: int64
           type: integer
         note:
           description: 'for people: where copies stay'
           type: string
         offset:
           description: 'offset of the last event; 0: there was nothing to remove'
+          format: int64
           type: integer
         room:
           type: string
@@ -4028,8 +4315,10 @@ components:
           type: string
         people:
           description: users who were in a room, at the last count
+          format: int64
           type: integer
         posts:
+          format: int64
           type: integer
         wait_ms:
           description: the longest time from the stamp of a post until the node that answers had applied it
@@ -4057,6 +4346,7 @@ components:
           type: string
         version:
           description: the event in the audit log that has set the text
+          format: int64
           type: integer
       type: object
     MonitoringNoticeChange:
@@ -4084,6 +4374,7 @@ components:
       properties:
         elections:
           description: in the last hour, because a leader fell silent
+          format: int64
           type: integer
         leader:
           description: the leader that the node follows
@@ -4098,6 +4389,7 @@ components:
           type: boolean
         repeated_elections:
           description: in the last 5 minutes, while the check nodes warns
+          format: int64
           type: integer
         returned:
           description: running nodes that a recovery left out, until they rejoin
@@ -4172,12 +4464,15 @@ components:
           type: string
         applied:
           description: event offset up to which the node's room state is
+          format: int64
           type: integer
         clients:
           description: SIP clients that are signed in on this node
+          format: int64
           type: integer
         committed:
           description: event offset of the node's committed mark
+          format: int64
           type: integer
         drained:
           description: it accepts no clients until a restart, or until it is taken back
@@ -4192,9 +4487,11 @@ components:
           type: boolean
         incarnation:
           description: counts the starts of the node
+          format: int64
           type: integer
         lag:
           description: committed events that it has not applied yet
+          format: int64
           type: integer
         network:
           allOf:
@@ -4217,6 +4514,7 @@ components:
           type: object
         sessions:
           description: sessions in rooms on this node
+          format: int64
           type: integer
         site:
           description: where it stands
@@ -4231,6 +4529,7 @@ components:
           type: array
         timeline:
           description: changes with each restore, recovery and rollback
+          format: int64
           type: integer
         trial:
           description: the pool is a copy that writes nothing outside
@@ -4249,6 +4548,7 @@ components:
     Note:
       properties:
         count:
+          format: int64
           type: integer
         examples:
           description: ids or names of some
@@ -4301,8 +4601,10 @@ components:
       properties:
         seen:
           description: when the node last noticed a write, in seconds since 1970
+          format: int64
           type: integer
         timeline:
+          format: int64
           type: integer
         to:
           description: the directory, or s3://BUCKET/DIR
@@ -4322,6 +4624,7 @@ components:
           type: boolean
         rooms:
           description: that at least one of them could enter and read
+          format: int64
           type: integer
       type: object
     OwnToken:
@@ -4330,6 +4633,7 @@ components:
           type: string
         minutes:
           description: 'how long it is valid, at most 1440; default: 480'
+          format: int64
           type: integer
         sha256:
           description: SHA-256 of the token in hex
@@ -4353,11 +4657,13 @@ components:
         passed:
           description: the same of other leavers since the question arose
           items:
+            format: int64
             type: integer
           type: array
         waiting:
           description: sorted checksums of the addresses in question
           items:
+            format: int64
             type: integer
           type: array
       type: object
@@ -4367,6 +4673,7 @@ components:
           type: string
         released:
           description: their messages that leave a legal hold
+          format: int64
           type: integer
         user:
           type: string
@@ -4387,11 +4694,13 @@ components:
           type: boolean
         granted:
           description: users to whom it is granted
+          format: int64
           type: integer
         identity:
           type: string
         revision:
           description: '0: not set, the accounts'' own settings apply'
+          format: int64
           type: integer
       type: object
     PolicyChange:
@@ -4405,6 +4714,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
       type: object
     PoolChange:
@@ -4419,6 +4729,7 @@ components:
           type: string
         file_bytes:
           description: size of the files of all rooms
+          format: int64
           type: integer
         file_quota:
           description: 'maximum total size of all files, from the configuration that applies; empty: no limit'
@@ -4436,6 +4747,7 @@ components:
           type: string
         offset:
           description: offset of the room state in the answer
+          format: int64
           type: integer
         pool_uri:
           type: string
@@ -4467,6 +4779,7 @@ components:
           type: array
         offset:
           description: 'of the event; 0: none'
+          format: int64
           type: integer
         opened:
           description: the pool was closed
@@ -4486,6 +4799,7 @@ components:
           type: string
         message_id:
           description: in the file
+          format: int64
           type: integer
         posted_at:
           type: string
@@ -4494,13 +4808,17 @@ components:
       properties:
         missing:
           description: for no known reason
+          format: int64
           type: integer
         present:
+          format: int64
           type: integer
         skipped:
           description: notes give the reasons
+          format: int64
           type: integer
         source:
+          format: int64
           type: integer
       type: object
     Problem:
@@ -4522,6 +4840,7 @@ components:
           type: string
         retry_after:
           description: nothing was done; repeat the request after so many seconds
+          format: int64
           type: integer
         room:
           type: string
@@ -4534,6 +4853,7 @@ components:
           description: 'the rule that is broken: R1 to R16 for rooms, D1 to D9 for the directory, V1 to V6 for all requests, A1: a role is missing, A2 to A4: approvals, H1: a legal hold'
           type: string
         status:
+          format: int64
           type: integer
         subject:
           description: depends on the cause, such as the name of the parameter
@@ -4549,6 +4869,7 @@ components:
           type: string
         line:
           description: line of the row, from 1
+          format: int64
           type: integer
         rule:
           description: the rule that the row breaks
@@ -4557,15 +4878,18 @@ components:
     ProjectionProgress:
       properties:
         done:
+          format: int64
           type: integer
         seconds_left:
           description: 'an estimate; 0: not known'
+          format: int64
           type: integer
         step:
           description: catching up, copying, rebuilding, checking the copy
           type: string
         total:
           description: '0: not known'
+          format: int64
           type: integer
         unit:
           description: events, KiB
@@ -4574,12 +4898,14 @@ components:
     ProjectionStatus:
       properties:
         lag:
+          format: int64
           type: integer
         last_error:
           type: string
         node:
           type: string
         offset:
+          format: int64
           type: integer
         progress:
           allOf:
@@ -4591,12 +4917,14 @@ components:
           description: running, rebuilding, stopped
           type: string
         version:
+          format: int64
           type: integer
       type: object
     PurgeCategory:
       properties:
         retention_days:
           description: 'with what_if: days of retention to try'
+          format: int64
           type: integer
       type: object
     Purged:
@@ -4605,23 +4933,29 @@ components:
           type: string
         held:
           description: expired messages kept by a legal hold, or by an earlier shortest retention
+          format: int64
           type: integer
         messages:
           description: purged messages; those that an open review needs go later
+          format: int64
           type: integer
         offset:
           description: 'offset of the last event; 0: none'
+          format: int64
           type: integer
         retention_days:
+          format: int64
           type: integer
         rooms:
           description: rooms with expired messages
+          format: int64
           type: integer
         until:
           description: messages up to this time have expired
           type: string
         waiting:
           description: expired messages that wait for a feed
+          format: int64
           type: integer
         what_if:
           description: nothing was purged; the other fields say what would be
@@ -4633,6 +4967,7 @@ components:
           description: the display name, or else the address
           type: string
         room_count:
+          format: int64
           type: integer
         rooms:
           description: the first 10 by name
@@ -4648,8 +4983,10 @@ components:
     Range:
       properties:
         first:
+          format: int64
           type: integer
         last:
+          format: int64
           type: integer
       type: object
     Reaction:
@@ -4686,10 +5023,12 @@ components:
           type: string
         times:
           description: for live, messages; each device counts
+          format: int64
           type: integer
         versions:
           description: 'of an edited message: which versions, from 1'
           items:
+            format: int64
             type: integer
           type: array
         via:
@@ -4704,6 +5043,7 @@ components:
         at:
           type: string
         message_id:
+          format: int64
           type: integer
         name:
           description: the display name, or else the address
@@ -4724,6 +5064,7 @@ components:
           type: string
         days:
           description: of that retention
+          format: int64
           type: integer
         how:
           description: 'removed; replaced: by the text that it has now; expired: by the retention of its category; hidden: from users only'
@@ -4749,10 +5090,12 @@ components:
           type: boolean
         id:
           description: only the message with this message_id
+          format: int64
           type: integer
         ids:
           description: only the messages with these message_ids, and that of id
           items:
+            format: int64
             type: integer
           type: array
         match_clause:
@@ -4779,6 +5122,7 @@ components:
           description: 'of a room, for people: where copies of its texts stay'
           type: string
         offset:
+          format: int64
           type: integer
         removed:
           description: name of the removed object
@@ -4788,9 +5132,11 @@ components:
       properties:
         events:
           description: of the log since then
+          format: int64
           type: integer
         messages:
           description: posted since then
+          format: int64
           type: integer
         put_out:
           description: people who entered or read a room, and could not have, by name
@@ -4798,6 +5144,7 @@ components:
             $ref: '#/components/schemas/PutOut'
           type: array
         put_out_count:
+          format: int64
           type: integer
         refused:
           description: messages that would have been refused, in the order of the log
@@ -4805,8 +5152,10 @@ components:
             $ref: '#/components/schemas/RefusedMessage'
           type: array
         refused_count:
+          format: int64
           type: integer
         room_count:
+          format: int64
           type: integer
         rooms:
           description: that have had both sides, in the order in which they came to
@@ -4820,9 +5169,11 @@ components:
       properties:
         added:
           description: messages that were added, or would be with what_if
+          format: int64
           type: integer
         as_of:
           description: offset of its log at the export
+          format: int64
           type: integer
         contents:
           allOf:
@@ -4833,6 +5184,7 @@ components:
           type: string
         counts:
           additionalProperties:
+            format: int64
             type: integer
           description: number of rows of each kind
           type: object
@@ -4850,6 +5202,7 @@ components:
           type: array
         events:
           description: 'events that were written, or would be with what_if; 0: everything exists already'
+          format: int64
           type: integer
         files_refused:
           description: shared files that this pool does not accept, and why; their messages were imported
@@ -4863,9 +5216,11 @@ components:
           type: array
         offset:
           description: 'offset of the last event; 0: none'
+          format: int64
           type: integer
         present:
           description: of the skipped ones, those that the pool has with the same text; notes count the others
+          format: int64
           type: integer
         rooms:
           description: the last 1,000; the others, and all before a problem, come first, each as room in a line of progress
@@ -4873,9 +5228,11 @@ components:
             $ref: '#/components/schemas/Comparison'
           type: array
         rows:
+          format: int64
           type: integer
         skipped:
           description: messages that exist already or were removed
+          format: int64
           type: integer
         source:
           description: domain of the pool that was exported
@@ -4899,6 +5256,7 @@ components:
           type: boolean
         seen:
           description: offset of the last pause in a preview; a later one is refused
+          format: int64
           type: integer
       type: object
     ReturnedNode:
@@ -4908,6 +5266,7 @@ components:
           type: string
         messages:
           description: that it holds and the pool lacks; absent if not known
+          format: int64
           type: integer
         node:
           type: string
@@ -4915,6 +5274,7 @@ components:
     Review:
       properties:
         admin_act_count:
+          format: int64
           type: integer
         admin_acts:
           description: reads and writes; first those of people on a side
@@ -4922,6 +5282,7 @@ components:
             $ref: '#/components/schemas/AdminAct'
           type: array
         bridge_count:
+          format: int64
           type: integer
         bridges:
           description: who is on neither side, and in rooms of both
@@ -4934,8 +5295,10 @@ components:
             $ref: '#/components/schemas/IndirectAccess'
           type: array
         indirect_access_count:
+          format: int64
           type: integer
         leaver_count:
+          format: int64
           type: integer
         leavers:
           description: who has left a side; first those who then used rooms of the other
@@ -4943,6 +5306,7 @@ components:
             $ref: '#/components/schemas/Leaver'
           type: array
         refused_attempt_count:
+          format: int64
           type: integer
         refused_attempts:
           description: of users, newest first
@@ -4976,6 +5340,7 @@ components:
           description: its id and extension, if no message has it
           type: string
         size:
+          format: int64
           type: integer
       type: object
     ReviewItem:
@@ -5005,6 +5370,7 @@ components:
           type: string
         message_id:
           description: the version under review, if the text was posted
+          format: int64
           type: integer
         note:
           description: of the last verdict, for people
@@ -5053,14 +5419,18 @@ components:
       properties:
         id:
           description: '0: the queue of the compliance officers'
+          format: int64
           type: integer
         open:
           description: including escalated and overdue items
+          format: int64
           type: integer
         overdue:
+          format: int64
           type: integer
         reports:
           description: the reported messages that wait for the caller
+          format: int64
           type: integer
         supervision:
           description: name; empty for the queue of the compliance officers
@@ -5138,6 +5508,7 @@ components:
           type: boolean
         file_bytes:
           description: size of its files
+          format: int64
           type: integer
         file_quota:
           description: 'maximum total size of its files; empty: no limit'
@@ -5157,6 +5528,7 @@ components:
           description: inherit or false
           type: string
         last_message_id:
+          format: int64
           type: integer
         managed:
           description: some user can manage it
@@ -5175,11 +5547,13 @@ components:
           type: array
         message_count:
           description: posted or imported so far, removed ones too
+          format: int64
           type: integer
         name:
           type: string
         participants:
           description: number of users in it now
+          format: int64
           type: integer
         presenters:
           items:
@@ -5194,6 +5568,7 @@ components:
           description: 'it is archived: nobody writes in it, and it can still be read'
           type: boolean
         revision:
+          format: int64
           type: integer
         room:
           description: ma-chan URI
@@ -5253,6 +5628,7 @@ components:
           type: boolean
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         topic:
           description: 'current topic, at most 250 characters; empty: none'
@@ -5264,8 +5640,10 @@ components:
     RoomEffect:
       properties:
         erased:
+          format: int64
           type: integer
         released:
+          format: int64
           type: integer
         room:
           type: string
@@ -5302,6 +5680,7 @@ components:
           type: string
         retention_days:
           description: '0: for ever'
+          format: int64
           type: integer
         topic:
           type: string
@@ -5352,6 +5731,7 @@ components:
           type: boolean
         revoked_from:
           description: 'size of the first checkpoint that is not valid; default: the present size of the log'
+          format: int64
           type: integer
       type: object
     SIPTraceNodeRequest:
@@ -5365,6 +5745,7 @@ components:
           type: string
         seconds:
           description: 'duration, at most 3600; default: 600'
+          format: int64
           type: integer
         user:
           description: address of the user, who needs no account
@@ -5380,6 +5761,7 @@ components:
           type: string
         count:
           description: number of dropped records
+          format: int64
           type: integer
         ignored:
           description: the parts of a received message that parley does not read
@@ -5408,6 +5790,7 @@ components:
           type: string
         seconds:
           description: 'duration, at most 3600; default: 600'
+          format: int64
           type: integer
         user:
           description: address of the user, who needs no account
@@ -5462,6 +5845,7 @@ components:
           description: 'if it is no message: room_change, upload, blocked or text'
           type: string
         message_id:
+          format: int64
           type: integer
         more:
           description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
@@ -5472,6 +5856,7 @@ components:
           description: for people
           type: string
         offset:
+          format: int64
           type: integer
         pinned:
           description: now; not told for a moment of the past
@@ -5485,15 +5870,18 @@ components:
           $ref: '#/components/schemas/Removal'
         replies:
           description: 'of the first message: the replies that users see now'
+          format: int64
           type: integer
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         text:
           description: empty if it was removed
           type: string
         thread:
           description: id of the first message of its thread, which may be itself
+          format: int64
           type: integer
         thread_only:
           description: the reply is shown only in its thread
@@ -5512,24 +5900,29 @@ components:
       properties:
         checked:
           description: when the files were last found there, in seconds since 1970
+          format: int64
           type: integer
         every_seconds:
           description: the time between two backups
+          format: int64
           type: integer
         failing:
           description: the last attempt has failed; the health check backup says why
           type: boolean
         last:
           description: 'up to when the backup has the log, in seconds since 1970; 0: there is none'
+          format: int64
           type: integer
         later_timeline:
           description: the newest other one, if it began after the pool's
+          format: int64
           type: integer
         on_data_disk:
           description: the backup is on the file system of the node's data
           type: boolean
         other_timelines:
           description: how many other timelines have backups there
+          format: int64
           type: integer
         to:
           description: the directory, or s3://BUCKET/DIR
@@ -5569,6 +5962,7 @@ components:
           type: array
         first_version:
           description: 'of an edit: the message_id of the first version'
+          format: int64
           type: integer
         hidden:
           description: an administrator has hidden it from users
@@ -5580,6 +5974,7 @@ components:
           description: 'if it is no message: room_change, upload, blocked or text'
           type: string
         message_id:
+          format: int64
           type: integer
         more:
           description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
@@ -5590,15 +5985,19 @@ components:
           description: for people
           type: string
         offset:
+          format: int64
           type: integer
         replaces:
           description: it is an edit of the version with this message_id
+          format: int64
           type: integer
         replies:
           description: 'of the first message: the replies that users see now'
+          format: int64
           type: integer
         reply_to:
           description: id of the message that this one answers
+          format: int64
           type: integer
         room_id:
           type: string
@@ -5612,6 +6011,7 @@ components:
           type: string
         thread:
           description: id of the first message of its thread, which may be itself
+          format: int64
           type: integer
         thread_only:
           description: the reply is shown only in its thread
@@ -5630,9 +6030,11 @@ components:
       properties:
         offset:
           description: offset of the event that records the erasure
+          format: int64
           type: integer
         searches:
           description: number of searches that lose their words
+          format: int64
           type: integer
       type: object
     Self:
@@ -5657,6 +6059,7 @@ components:
         name:
           type: string
         size:
+          format: int64
           type: integer
       type: object
     SharedRoom:
@@ -5670,6 +6073,7 @@ components:
           type: string
         refused:
           description: messages in it
+          format: int64
           type: integer
         removed:
           description: it no longer exists
@@ -5682,6 +6086,7 @@ components:
       properties:
         clients:
           description: how many clients it sends away
+          format: int64
           type: integer
       type: object
     SideChoice:
@@ -5735,6 +6140,7 @@ components:
           description: what has ended, in words
           type: string
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -5742,15 +6148,18 @@ components:
     SignedOutAll:
       properties:
         offset:
+          format: int64
           type: integer
         users:
           description: how many accounts were signed out
+          format: int64
           type: integer
       type: object
     SingleSignOn:
       properties:
         accounts:
           description: that are bound to a user of an OpenID Connect provider
+          format: int64
           type: integer
         doubles:
           description: accounts that releases before 0.5 have bound to the same user
@@ -5770,6 +6179,7 @@ components:
           description: whom oidc.only concerns, even while it is off
         sign_ins:
           description: all sign-ins through a provider
+          format: int64
           type: integer
         unchecked_groups:
           description: signed in, but not through the provider
@@ -5783,6 +6193,7 @@ components:
           type: array
         unrenewed:
           description: sign-ins for which the pool has no refresh token
+          format: int64
           type: integer
         with_bot_token:
           description: the same with a token for a bot or a webhook
@@ -5834,6 +6245,7 @@ components:
     SkipReason:
       properties:
         count:
+          format: int64
           type: integer
         example:
           type: string
@@ -5844,6 +6256,7 @@ components:
       properties:
         at_least:
           description: messages of each author in the sample of a period
+          format: int64
           type: integer
         due:
           description: time in the queue after which an item is overdue
@@ -5856,6 +6269,7 @@ components:
           type: boolean
         id:
           description: the ids of its items begin with this number
+          format: int64
           type: integer
         name:
           type: string
@@ -5866,11 +6280,14 @@ components:
           type: array
         open:
           description: items that are not closed
+          format: int64
           type: integer
         overdue:
+          format: int64
           type: integer
         period:
           description: number of the latest period
+          format: int64
           type: integer
         period_ends:
           description: 'empty: no period is open'
@@ -5885,6 +6302,7 @@ components:
               - $ref: '#/components/schemas/WhoObject'
           type: array
         revision:
+          format: int64
           type: integer
         sample:
           description: share of the messages that is drawn, such as 2%
@@ -5901,6 +6319,7 @@ components:
       properties:
         at_least:
           description: messages of each author in a sample; default 1
+          format: int64
           type: integer
         create:
           description: fail if the supervision exists
@@ -5920,6 +6339,7 @@ components:
           description: addresses, or admin:NAME
         revision:
           description: fail if the supervision has changed since this revision
+          format: int64
           type: integer
         sample:
           description: 0% to 100%; default 2%
@@ -5970,6 +6390,7 @@ components:
         last:
           $ref: '#/components/schemas/Posted'
         messages:
+          format: int64
           type: integer
         sha256:
           description: see /help/spec/export-format
@@ -5988,6 +6409,7 @@ components:
         match:
           type: string
         message_id:
+          format: int64
           type: integer
         room:
           type: string
@@ -6003,12 +6425,15 @@ components:
           type: array
         excepted:
           description: further messages, in which an exception cancels it
+          format: int64
           type: integer
         files:
           description: files that match it
+          format: int64
           type: integer
         hits:
           description: messages that match it
+          format: int64
           type: integer
         term:
           type: string
@@ -6024,6 +6449,7 @@ components:
         hold:
           type: string
         offset:
+          format: int64
           type: integer
         terms:
           type: string
@@ -6055,6 +6481,7 @@ components:
           description: the token that it was issued with, and ends with
           type: string
         revision:
+          format: int64
           type: integer
         roles:
           description: of the administrator
@@ -6077,6 +6504,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         roles:
           description: roles to add to those of the administrator
@@ -6090,12 +6518,15 @@ components:
     Total:
       properties:
         imported:
+          format: int64
           type: integer
         skipped:
           description: notes give the reasons
+          format: int64
           type: integer
         source:
           description: counted where the source is read
+          format: int64
           type: integer
         what:
           description: as in notes
@@ -6114,6 +6545,7 @@ components:
           type: string
         size:
           description: number of events
+          format: int64
           type: integer
       type: object
     Trial:
@@ -6133,6 +6565,7 @@ components:
             $ref: '#/components/schemas/FrozenRoom'
           type: array
         frozen_count:
+          format: int64
           type: integer
         lowers_coverage:
           description: 'where approvals are off: what messages would lose'
@@ -6154,6 +6587,7 @@ components:
             $ref: '#/components/schemas/PutOut'
           type: array
         put_out_count:
+          format: int64
           type: integer
         readers:
           description: as for an existing barrier
@@ -6166,17 +6600,21 @@ components:
     TrialOnFiles:
       properties:
         checked:
+          format: int64
           type: integer
         matched:
           description: of these, those that contain a term
+          format: int64
           type: integer
         unreadable:
           description: of the checked files, those that were not read completely
+          format: int64
           type: integer
       type: object
     Unbound:
       properties:
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -6195,12 +6633,14 @@ components:
           description: 'distinguished name of the parent; empty: the top'
           type: string
         revision:
+          format: int64
           type: integer
         unit:
           description: 'principal of the unit: ou:GUID'
           type: string
         users:
           description: number of users in it and in the units below
+          format: int64
           type: integer
         walls:
           description: 'for people: the sides of information barriers that it is, or is part of'
@@ -6219,12 +6659,14 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
       type: object
     UnmatchedValue:
       properties:
         accounts:
           description: for which the pool has noted it
+          format: int64
           type: integer
         example:
           description: one of these accounts
@@ -6236,6 +6678,7 @@ components:
       properties:
         count:
           description: of the accounts or directories that have such a secret
+          format: int64
           type: integer
         key:
           description: revoked, or missing on the node that answers
@@ -6277,6 +6720,7 @@ components:
           type: array
         widened_count:
           description: number of accounts whose access the upgrade has widened
+          format: int64
           type: integer
       type: object
     Upkeep:
@@ -6372,6 +6816,7 @@ components:
           description: has a role, so only an administrator may change the account
           type: boolean
         revision:
+          format: int64
           type: integer
         second_factors:
           description: 'enrolled: passkey, totp or recovery'
@@ -6417,6 +6862,7 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
         surname:
           type: string
@@ -6444,6 +6890,7 @@ components:
           type: array
         offset:
           description: of the last event that records the request; 0 with what_if
+          format: int64
           type: integer
         stays:
           items:
@@ -6504,11 +6951,14 @@ components:
           type: string
         first:
           description: '0: the log was empty'
+          format: int64
           type: integer
         index_roots:
           description: roots of the verifiable index that were computed again
+          format: int64
           type: integer
         last:
+          format: int64
           type: integer
         ok:
           type: boolean
@@ -6533,6 +6983,7 @@ components:
             $ref: '#/components/schemas/PersonName'
           type: array
         both_count:
+          format: int64
           type: integer
         crossings:
           items:
@@ -6549,6 +7000,7 @@ components:
             $ref: '#/components/schemas/RoomName'
           type: array
         frozen_count:
+          format: int64
           type: integer
         id:
           type: string
@@ -6567,6 +7019,7 @@ components:
             - $ref: '#/components/schemas/Review'
           description: what the barrier did not stop; only when one barrier is read
         revision:
+          format: int64
           type: integer
         set_at:
           type: string
@@ -6584,6 +7037,7 @@ components:
           description: rooms that both sides may use; one that is no longer exempt is frozen
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          format: int64
           type: integer
       type: object
     WallReader:
@@ -6610,11 +7064,13 @@ components:
           type: string
         people:
           description: accounts on this side
+          format: int64
           type: integer
         principal:
           type: string
         rooms:
           description: that belong to this side
+          format: int64
           type: integer
       type: object
     WallsAttempt:
@@ -6638,6 +7094,7 @@ components:
           type: string
         times:
           description: equal attempts count once an hour
+          format: int64
           type: integer
         user:
           type: string
@@ -6668,6 +7125,7 @@ components:
     acceptedGroups:
       properties:
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -6675,6 +7133,7 @@ components:
     clearedProfile:
       properties:
         offset:
+          format: int64
           type: integer
         user:
           type: string
@@ -6705,6 +7164,9 @@ info:
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.
 
+    An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
+    results. Other lines report progress, and after a failure the last line is {"problem": ...}.
+
     The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
     server, not at /api/v1.
   title: parley admin API
@@ -6730,6 +7192,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Nodes that accept new connections
+      tags:
+        - Active servers
       x-right: pool.read
       x-roles:
         - administrator
@@ -6761,6 +7225,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set the nodes that accept new connections; the others keep those they have
+      tags:
+        - Active servers
       x-right: pool.change
       x-roles:
         - administrator
@@ -6818,11 +7284,13 @@ paths:
           in: query
           name: before
           schema:
+            format: int64
             type: integer
         - description: 0 to 500; default 25
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas
           in: query
@@ -6847,10 +7315,16 @@ paths:
                 items:
                   $ref: '#/components/schemas/Deed'
                 type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: What administrators did, or what people read, newest first and in plain words; if there may be more, Parley-Total is above the length of the answer
+      tags:
+        - Activity
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -6865,11 +7339,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -6888,6 +7364,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Add-ins, by name
+      tags:
+        - Add ins
       x-right: addin.read
       x-roles:
         - administrator
@@ -6923,6 +7401,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Register an add-in
+      tags:
+        - Add ins
       x-right: addin.change
       x-roles:
         - administrator
@@ -6951,6 +7431,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an add-in that no room uses
+      tags:
+        - Add ins
       x-right: addin.change
       x-roles:
         - administrator
@@ -6977,6 +7459,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One add-in
+      tags:
+        - Add ins
       x-right: addin.read
       x-roles:
         - administrator
@@ -7012,6 +7496,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change an add-in
+      tags:
+        - Add ins
       x-right: addin.change
       x-roles:
         - administrator
@@ -7030,11 +7516,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -7053,6 +7541,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Tokens of administrators
+      tags:
+        - Admin tokens
       x-right: admin.read
       x-roles:
         - administrator
@@ -7093,6 +7583,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Issue a token
+      tags:
+        - Admin tokens
       x-right: admin.change
       x-roles:
         - administrator
@@ -7126,6 +7618,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Revoke a token; after the answer no node accepts it
+      tags:
+        - Admin tokens
       x-right: admin.change
       x-roles:
         - administrator
@@ -7152,6 +7646,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One token
+      tags:
+        - Admin tokens
       x-right: admin.read
       x-roles:
         - administrator
@@ -7172,6 +7668,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Administrators with their roles
+      tags:
+        - Admins
       x-right: admin.read
       x-roles:
         - administrator
@@ -7196,6 +7694,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One administrator
+      tags:
+        - Admins
       x-right: admin.read
       x-roles:
         - administrator
@@ -7236,6 +7736,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing
+      tags:
+        - Admins
       x-right: admin.change
       x-roles:
         - administrator
@@ -7264,6 +7766,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Ask to turn approvals off
+      tags:
+        - Approval rule
       x-right: admin.change
       x-roles:
         - administrator
@@ -7279,6 +7783,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether erasing needs a second administrator
+      tags:
+        - Approval rule
       x-right: admin.read
       x-roles:
         - administrator
@@ -7314,6 +7820,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: 'Turn approvals on: what erases, or ends what keeps or archives messages, is then answered with the problem waits_for_approval'
+      tags:
+        - Approval rule
       x-right: admin.change
       x-roles:
         - administrator
@@ -7325,6 +7833,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
       responses:
         "200":
@@ -7338,6 +7847,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Requests that wait for a second administrator, oldest first
+      tags:
+        - Approvals
       x-right: admin.read
       x-roles:
         - administrator
@@ -7373,6 +7884,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Decline a request, or withdraw your own
+      tags:
+        - Approvals
       x-right: approval.decide
       x-roles:
         - administrator
@@ -7413,6 +7926,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Approve the request of another administrator; the change is made at once
+      tags:
+        - Approvals
       x-right: approval.decide
       x-roles:
         - administrator
@@ -7430,6 +7945,7 @@ paths:
           in: query
           name: files
           schema:
+            format: int64
             type: integer
         - description: where the backup is stored, for the record in the log
           in: query
@@ -7451,11 +7967,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BackupPiece'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: The committed log for a backup, in pieces (/help/reference/backup)
+      tags:
+        - Backup
       x-recorded: true
       x-right: backup.run
       x-roles:
@@ -7485,6 +8006,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The last backup that the log records
+      tags:
+        - Backup
       x-right: backup.run
       x-roles:
         - administrator
@@ -7503,6 +8026,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BackupProgress'
           description: one JSON object per line
         "307":
@@ -7510,6 +8036,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make the leader write a backup to its configured destination; answers with lines of progress, then the result
+      tags:
+        - Backup
       x-right: pool.change
       x-roles:
         - administrator
@@ -7527,11 +8055,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
       responses:
         "200":
@@ -7545,6 +8075,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Tokens with which programs use a room in the name of a user, by user
+      tags:
+        - Bot tokens
       x-right: user.read
       x-roles:
         - administrator
@@ -7566,6 +8098,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Bot accounts, including those of incoming webhooks, by address
+      tags:
+        - Bots
       x-right: user.read
       x-roles:
         - administrator
@@ -7602,6 +8136,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: 'Make a bot or an incoming webhook: its account, its membership of a room, and its token'
+      tags:
+        - Bots
       x-right: user.change
       x-roles:
         - administrator
@@ -7636,6 +8172,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a bot account with its tokens; its messages stay
+      tags:
+        - Bots
       x-right: user.change
       x-roles:
         - administrator
@@ -7676,6 +8214,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Replace the token of a bot account
+      tags:
+        - Bots
       x-right: user.change
       x-roles:
         - administrator
@@ -7719,6 +8259,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BotAPIEvent'
           description: one JSON object per line
         default:
@@ -7742,7 +8285,10 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
-          application/octet-stream: {}
+          application/octet-stream:
+            schema:
+              format: binary
+              type: string
         required: true
       responses:
         "200":
@@ -7777,7 +8323,10 @@ paths:
       responses:
         "200":
           content:
-            application/octet-stream: {}
+            application/octet-stream:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
@@ -7831,6 +8380,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BotAPIHeard'
           description: one JSON object per line
         default:
@@ -8026,6 +8578,7 @@ paths:
               schema:
                 additionalProperties:
                   items:
+                    format: int64
                     type: integer
                   type: array
                 type: object
@@ -8120,7 +8673,10 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
-          application/octet-stream: {}
+          application/octet-stream:
+            schema:
+              format: binary
+              type: string
         required: true
       responses:
         "200":
@@ -8418,6 +8974,7 @@ paths:
               schema:
                 additionalProperties:
                   items:
+                    format: int64
                     type: integer
                   type: array
                 type: object
@@ -8641,6 +9198,7 @@ paths:
           in: query
           name: around
           schema:
+            format: int64
             type: integer
         - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
           in: query
@@ -8665,6 +9223,7 @@ paths:
           in: query
           name: earlier
           schema:
+            format: int64
             type: integer
         - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
@@ -8675,6 +9234,7 @@ paths:
           in: query
           name: version
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -8686,11 +9246,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/FeedFile'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: 'What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended'
+      tags:
+        - Case
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -8763,6 +9328,7 @@ paths:
           in: query
           name: around
           schema:
+            format: int64
             type: integer
         - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
           in: query
@@ -8780,6 +9346,7 @@ paths:
           in: query
           name: version
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -8796,6 +9363,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: How many messages, rooms, authors and files the zip file of an eDiscovery export would have
+      tags:
+        - Case
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -8868,6 +9437,7 @@ paths:
           in: query
           name: around
           schema:
+            format: int64
             type: integer
         - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
           in: query
@@ -8892,6 +9462,7 @@ paths:
           in: query
           name: earlier
           schema:
+            format: int64
             type: integer
         - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
@@ -8902,6 +9473,7 @@ paths:
           in: query
           name: version
           schema:
+            format: int64
             type: integer
         - description: a new id of your choice, for GET /downloads/{download}
           in: query
@@ -8916,11 +9488,16 @@ paths:
       responses:
         "200":
           content:
-            application/zip: {}
+            application/zip:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: An eDiscovery export as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted
+      tags:
+        - Case
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -8940,16 +9517,19 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -8968,6 +9548,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Categories, by name
+      tags:
+        - Categories
       x-right: category.read
       x-roles:
         - administrator
@@ -9014,6 +9596,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a category; by default nobody is allowed in it
+      tags:
+        - Categories
       x-right: category.change
       x-roles:
         - administrator
@@ -9047,6 +9631,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a category that has no rooms
+      tags:
+        - Categories
       x-right: category.change
       x-roles:
         - administrator
@@ -9067,6 +9653,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -9083,6 +9670,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One category
+      tags:
+        - Categories
       x-right: category.read
       x-roles:
         - administrator
@@ -9129,6 +9718,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a category; users who lose the right to be in a room leave it
+      tags:
+        - Categories
       x-right: category.change
       x-roles:
         - administrator
@@ -9168,6 +9759,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Purge expired messages of a category now, without waiting for the next periodic purge
+      tags:
+        - Categories
       x-right: message.remove
       x-roles:
         - administrator
@@ -9179,6 +9772,7 @@ paths:
           in: query
           name: since
           schema:
+            format: int64
             type: integer
       responses:
         "200":
@@ -9190,6 +9784,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Signed size and Merkle root of the log; keep it to prove later that the log continues it
+      tags:
+        - Checkpoint
       x-right: feed.prove
       x-roles:
         - administrator
@@ -9208,11 +9804,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -9231,6 +9829,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Compliance configurations, by scope
+      tags:
+        - Compliance
       x-right: compliance.read
       x-roles:
         - administrator
@@ -9272,6 +9872,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a compliance configuration for a site or the pool
+      tags:
+        - Compliance
       x-right: compliance.change
       x-roles:
         - administrator
@@ -9288,6 +9890,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Approvals, requests, review items, holds, and categories without archive or minimum retention
+      tags:
+        - Compliance overview
       x-right: hold.read
       x-roles:
         - administrator
@@ -9323,6 +9927,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a compliance configuration; the global one is reset
+      tags:
+        - Compliance
       x-right: compliance.change
       x-roles:
         - administrator
@@ -9349,6 +9955,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One compliance configuration
+      tags:
+        - Compliance
       x-right: compliance.read
       x-roles:
         - administrator
@@ -9390,6 +9998,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a compliance configuration
+      tags:
+        - Compliance
       x-right: compliance.change
       x-roles:
         - administrator
@@ -9406,11 +10016,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -9429,6 +10041,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Configurations, by scope
+      tags:
+        - Configurations
       x-right: configuration.read
       x-roles:
         - administrator
@@ -9465,6 +10079,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a configuration for a site or the pool
+      tags:
+        - Configurations
       x-right: configuration.change
       x-roles:
         - administrator
@@ -9493,6 +10109,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a configuration; the global one is reset
+      tags:
+        - Configurations
       x-right: configuration.change
       x-roles:
         - administrator
@@ -9519,6 +10137,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One configuration
+      tags:
+        - Configurations
       x-right: configuration.read
       x-roles:
         - administrator
@@ -9555,6 +10175,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a configuration
+      tags:
+        - Configurations
       x-right: configuration.change
       x-roles:
         - administrator
@@ -9573,6 +10195,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Content policies, by name, without their terms
+      tags:
+        - Content policies
       x-right: supervision.read
       x-roles:
         - administrator
@@ -9608,6 +10232,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a content policy
+      tags:
+        - Content policies
       x-right: supervision.change
       x-roles:
         - administrator
@@ -9630,6 +10256,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One content policy
+      tags:
+        - Content policies
       x-right: supervision.read
       x-roles:
         - administrator
@@ -9681,6 +10309,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set or change a content policy; without since, what_if has its usual answer
+      tags:
+        - Content policies
       x-right: supervision.change
       x-roles:
         - administrator
@@ -9700,6 +10330,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Crossings that wait or are in force, newest first
+      tags:
+        - Crossings
       x-right: wall.read
       x-roles:
         - administrator
@@ -9746,11 +10378,16 @@ paths:
       responses:
         "200":
           content:
-            application/x-ndjson: {}
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Export users, categories, rooms and messages to a file (/help/spec/export-format)
+      tags:
+        - Data
       x-recorded: true
       x-right: data.export
       x-roles:
@@ -9782,16 +10419,28 @@ paths:
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/x-ndjson:
+            schema:
+              format: binary
+              type: string
+        required: true
       responses:
         "200":
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/Result'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Import an export file as a whole or not at all; answers with lines of progress, then the result or a problem with all bad rows. It can be repeated
+      tags:
+        - Data
       x-right: data.import
       x-roles:
         - administrator
@@ -9808,6 +10457,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether automatic deletion is paused and why, and whether the pool is closed
+      tags:
+        - Deletion
       x-right: pool.read
       x-roles:
         - administrator
@@ -9839,6 +10490,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Let SIP devices also use the account's password or Kerberos
+      tags:
+        - Device passwords
       x-right: admin.change
       x-roles:
         - administrator
@@ -9854,6 +10507,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether SIP devices need device passwords, and who uses SIP without one
+      tags:
+        - Device passwords
       x-right: user.read
       x-roles:
         - administrator
@@ -9884,6 +10539,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Let SIP devices sign in only with device passwords
+      tags:
+        - Device passwords
       x-right: admin.change
       x-roles:
         - administrator
@@ -9902,6 +10559,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: LDAP directories with their last runs, by name
+      tags:
+        - Directories
       x-right: user.read
       x-roles:
         - administrator
@@ -9938,6 +10597,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an LDAP directory; its accounts, groups and units stay
+      tags:
+        - Directories
       x-right: directory.change
       x-roles:
         - administrator
@@ -9959,6 +10620,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One LDAP directory
+      tags:
+        - Directories
       x-right: user.read
       x-roles:
         - administrator
@@ -10000,6 +10663,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Add or change an LDAP directory; nothing is stored unless the bind works and the base exists
+      tags:
+        - Directories
       x-right: directory.change
       x-roles:
         - administrator
@@ -10028,6 +10693,9 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/DirectoryRun'
           description: one JSON object per line
         "307":
@@ -10035,6 +10703,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result
+      tags:
+        - Directories
       x-right: user.change
       x-roles:
         - administrator
@@ -10060,11 +10730,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/DirectoryImported'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows
+      tags:
+        - Directory
       x-right: user.change
       x-roles:
         - administrator
@@ -10088,6 +10763,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: What has become of a zip file that you asked any node for, and the verdict that the recipient of a proof will get. Nodes forget a download 15 minutes after its end, and when they stop
+      tags:
+        - Downloads
       x-nodes: other nodes may ask with their certificate
       x-right: feed.prove
       x-roles:
@@ -10109,6 +10786,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Accounts that may belong to one person, by their present, former and mail addresses
+      tags:
+        - Duplicate accounts
       x-right: user.read
       x-roles:
         - administrator
@@ -10160,6 +10839,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -10178,6 +10858,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: 'Principals who can be added to a category or room: allowed and not denied'
+      tags:
+        - Eligible
       x-right: eligible.read
       x-roles:
         - administrator
@@ -10197,11 +10879,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -10220,6 +10904,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Additional addresses of the pool for older clients
+      tags:
+        - Endpoints
       x-right: endpoint.read
       x-roles:
         - administrator
@@ -10256,6 +10942,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Add an address to the pool
+      tags:
+        - Endpoints
       x-right: endpoint.change
       x-roles:
         - administrator
@@ -10285,6 +10973,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an address from the pool
+      tags:
+        - Endpoints
       x-right: endpoint.change
       x-roles:
         - administrator
@@ -10312,6 +11002,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One endpoint
+      tags:
+        - Endpoints
       x-right: endpoint.read
       x-roles:
         - administrator
@@ -10333,6 +11025,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Compliance feeds with the status on their owners
+      tags:
+        - Feeds
       x-right: feed.read
       x-roles:
         - administrator
@@ -10369,6 +11063,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a feed; a new feed with its name continues where it ended
+      tags:
+        - Feeds
       x-right: feed.change
       x-roles:
         - administrator
@@ -10390,6 +11086,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One feed with its configuration
+      tags:
+        - Feeds
       x-right: feed.read
       x-roles:
         - administrator
@@ -10431,6 +11129,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a feed or change its configuration; one that would not work is refused
+      tags:
+        - Feeds
       x-right: feed.change
       x-roles:
         - administrator
@@ -10447,11 +11147,13 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: 'last event; default: the last that was delivered'
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: in the place of from
           in: query
@@ -10485,11 +11187,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/BucketLine'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Read a feed's deliveries back from its locked bucket, and compare versions, contents and locks with the receipts
+      tags:
+        - Feeds
       x-recorded: true
       x-right: feed.prove
       x-roles:
@@ -10532,6 +11239,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice
+      tags:
+        - Feeds
       x-right: feed.change
       x-roles:
         - administrator
@@ -10548,11 +11257,13 @@ paths:
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
       responses:
         "200":
@@ -10566,6 +11277,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The receipts of a feed, newest first; for a locked bucket with version and lock date
+      tags:
+        - Feeds
       x-right: feed.read
       x-roles:
         - administrator
@@ -10603,6 +11316,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Pause a feed; once it is resumed, it delivers what it has missed
+      tags:
+        - Feeds
       x-right: feed.pause
       x-roles:
         - administrator
@@ -10620,21 +11335,25 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: last event offset
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: size of an earlier checkpoint, for a consistency proof
           in: query
           name: since
           schema:
+            format: int64
             type: integer
         - description: 'size of the checkpoint to use, which the caller has; default: a new one'
           in: query
           name: size
           schema:
+            format: int64
             type: integer
         - description: a proof in the second format, which needs the texts of the feed too
           in: query
@@ -10656,6 +11375,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Proof for the files of a feed; the range is extended to whole files
+      tags:
+        - Feeds
       x-recorded: true
       x-right: feed.prove
       x-roles:
@@ -10696,11 +11417,16 @@ paths:
       responses:
         "200":
           content:
-            application/zip: {}
+            application/zip:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: The same files with the proof that they are complete, as one zip file for parley-verify
+      tags:
+        - Feeds
       x-recorded: true
       x-right: feed.prove
       x-roles:
@@ -10738,6 +11464,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Say that the mails that a server has refused for good are archived in another way, or given up; then their messages can be erased
+      tags:
+        - Feeds
       x-right: feed.change
       x-roles:
         - administrator
@@ -10754,11 +11482,13 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: 'last event; default: the last that was delivered'
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: only the refused mails that are not released
           in: query
@@ -10775,11 +11505,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/FeedFile'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files
+      tags:
+        - Feeds
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -10820,11 +11555,16 @@ paths:
       responses:
         "200":
           content:
-            application/zip: {}
+            application/zip:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: The files that a feed has delivered, written again from the log byte for byte, as one zip file
+      tags:
+        - Feeds
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -10862,6 +11602,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Resume a feed
+      tags:
+        - Feeds
       x-right: feed.pause
       x-roles:
         - administrator
@@ -10902,6 +11644,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Record that the deliveries up to a time may be deleted; the pool deletes no file itself
+      tags:
+        - Feeds
       x-right: feed.change
       x-roles:
         - administrator
@@ -10918,21 +11662,25 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: last event offset
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: offset of the last receipt, as in proof.json
           in: query
           name: end
           schema:
+            format: int64
             type: integer
         - description: size of the checkpoint
           in: query
           name: size
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -10942,11 +11690,16 @@ paths:
       responses:
         "200":
           content:
-            application/x-ndjson: {}
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Texts and context for a proof, one piece per line; if the rest cannot be read the last line is {problem}
+      tags:
+        - Feeds
       x-recorded: true
       x-right: feed.prove
       x-roles:
@@ -10978,6 +11731,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Stop reading the contents of files
+      tags:
+        - File reading
       x-right: supervision.change
       x-roles:
         - administrator
@@ -10994,6 +11749,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether the pool reads the contents of files, and the number of files by outcome
+      tags:
+        - File reading
       x-right: pool.read
       x-roles:
         - administrator
@@ -11024,6 +11781,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Read the contents of files again
+      tags:
+        - File reading
       x-right: supervision.change
       x-roles:
         - administrator
@@ -11043,6 +11802,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: What parley doctor finds, with what to do
+      tags:
+        - Findings
       x-right: pool.read
       x-roles:
         - administrator
@@ -11074,16 +11835,19 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -11102,6 +11866,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Groups, by name
+      tags:
+        - Groups
       x-right: user.read
       x-roles:
         - administrator
@@ -11148,6 +11914,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a group
+      tags:
+        - Groups
       x-right: user.change
       x-roles:
         - administrator
@@ -11182,6 +11950,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a group that no category refers to
+      tags:
+        - Groups
       x-right: user.change
       x-roles:
         - administrator
@@ -11203,6 +11973,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -11219,6 +11990,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One group
+      tags:
+        - Groups
       x-right: user.read
       x-roles:
         - administrator
@@ -11265,6 +12038,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a group; users who lose the right to be in a room leave it
+      tags:
+        - Groups
       x-right: user.change
       x-roles:
         - administrator
@@ -11282,6 +12057,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: only the active holds that name one of these people, also through a group
           in: query
@@ -11302,6 +12078,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Legal holds, by name
+      tags:
+        - Holds
       x-right: hold.read
       x-roles:
         - administrator
@@ -11337,6 +12115,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Release a legal hold
+      tags:
+        - Holds
       x-right: hold.change
       x-roles:
         - administrator
@@ -11359,6 +12139,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One legal hold, even if it is released
+      tags:
+        - Holds
       x-right: hold.read
       x-roles:
         - administrator
@@ -11394,6 +12176,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set or change a legal hold; messages under a hold cannot be removed, replaced or purged
+      tags:
+        - Holds
       x-right: hold.change
       x-roles:
         - administrator
@@ -11429,6 +12213,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Mark messages that the exports of a legal hold produce or withhold whatever its terms, or unmark them
+      tags:
+        - Holds
       x-right: hold.change
       x-roles:
         - administrator
@@ -11457,6 +12243,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The search terms, marked messages and eDiscovery exports of a legal hold, even if it is released
+      tags:
+        - Holds
       x-recorded: true
       x-right: hold.read
       x-roles:
@@ -11494,6 +12282,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set the search terms that narrow the exports of a legal hold; the hold keeps as much as before
+      tags:
+        - Holds
       x-right: hold.change
       x-roles:
         - administrator
@@ -11515,11 +12305,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
       responses:
         "200":
@@ -11533,6 +12325,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The last mailed invitation of each account that cannot sign in yet, by account
+      tags:
+        - Invitations
       x-right: user.read
       x-roles:
         - administrator
@@ -11574,6 +12368,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Invite a list of people, and create the accounts that they lack; each request makes new links, which replace the last
+      tags:
+        - Invitations
       x-right: user.change
       x-roles:
         - administrator
@@ -11599,6 +12395,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Background jobs with their last success and error; failing ones come first
+      tags:
+        - Jobs
       x-right: pool.read
       x-roles:
         - administrator
@@ -11620,6 +12418,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Present, replaced and available keys for signing checkpoints, and the nodes that have them
+      tags:
+        - Keys
       x-right: pool.read
       x-roles:
         - administrator
@@ -11653,6 +12453,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Replace the key that signs checkpoints; the node that answers must have both keys, the others the new one
+      tags:
+        - Keys
       x-right: key.rotate
       x-roles:
         - administrator
@@ -11671,6 +12473,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Passwords, second factors and other secrets whose key is revoked or missing
+      tags:
+        - Keys
       x-right: pool.read
       x-roles:
         - administrator
@@ -11704,6 +12508,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Transfer the leadership
+      tags:
+        - Leader
       x-right: pool.change
       x-roles:
         - administrator
@@ -11723,6 +12529,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The buckets with Object Lock to which feeds may deliver, by the configuration of the node that answers
+      tags:
+        - Locked buckets
       x-right: feed.read
       x-roles:
         - administrator
@@ -11737,11 +12545,13 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: last event offset
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: ma-chan URI, GUID, or a present or earlier name
           in: query
@@ -11794,11 +12604,16 @@ paths:
       responses:
         "200":
           content:
-            application/x-ndjson: {}
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Events, one JSON object per line; if the rest cannot be read the last line is {problem}
+      tags:
+        - Log
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -11813,11 +12628,13 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: last event offset
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -11827,11 +12644,16 @@ paths:
       responses:
         "200":
           content:
-            application/x-ndjson: {}
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Stored events without message text, one {at, event} per line; if the rest cannot be read the last line is {problem}
+      tags:
+        - Log
       x-recorded: true
       x-right: feed.prove
       x-roles:
@@ -11856,6 +12678,7 @@ paths:
           in: query
           name: messages
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -11865,11 +12688,16 @@ paths:
       responses:
         "200":
           content:
-            application/x-ndjson: {}
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: 'The pool at a time in the past: lines of progress {done, total}, then the pool, then a line for each room; with room only that room, with the users who could see it and its last messages'
+      tags:
+        - Log
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -11884,29 +12712,42 @@ paths:
           in: query
           name: from
           schema:
+            format: int64
             type: integer
         - description: last event offset
           in: query
           name: to
           schema:
+            format: int64
             type: integer
         - description: size of a checkpoint; the result then has the root of that many events
           in: query
           name: size
           schema:
             items:
+              format: int64
               type: integer
             type: array
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
       responses:
         "200":
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/VerifyResult'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Verify the log of the node that answers; answers with lines of progress, then the result or a problem
+      tags:
+        - Log
       x-right: log.verify
       x-roles:
         - administrator
@@ -11928,6 +12769,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The same of all nodes; one that does not answer within 5 s has an error
+      tags:
+        - Machines
       x-right: pool.read
       x-roles:
         - administrator
@@ -11961,6 +12804,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Add a node as a standby or as a voter; a voter gets its vote after it has caught up
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -11991,6 +12836,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a node
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12021,6 +12868,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a voter a standby; refused if the other voters need it
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12051,6 +12900,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a drained node accept clients again
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12080,6 +12931,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12110,6 +12963,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a standby a voter; waits until it has caught up
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12140,6 +12995,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12176,6 +13033,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do
+      tags:
+        - Members
       x-right: pool.change
       x-roles:
         - administrator
@@ -12232,6 +13091,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: only in these rooms
           in: query
@@ -12265,11 +13125,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/FoundMessage'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Messages of all rooms that match a filter, room by room and oldest first
+      tags:
+        - Messages
       x-recorded: true
       x-right: message.read
       x-roles:
@@ -12341,11 +13206,13 @@ paths:
           in: query
           name: after
           schema:
+            format: int64
             type: integer
         - description: 0 to 500; default 25
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
@@ -12380,10 +13247,16 @@ paths:
                 items:
                   $ref: '#/components/schemas/SearchHit'
                 type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: A page of the messages of all rooms that match, by the time of posting, with earlier versions; Parley-Total counts them from here on, up to 10001
+      tags:
+        - Messages
       x-recorded: true
       x-right: message.read
       x-roles:
@@ -12413,6 +13286,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Names of rooms, categories, add-ins, groups, units, accounts and barriers, by their ids; without those that are removed, or that the caller may not see
+      tags:
+        - Names
   /node:
     get:
       operationId: getNode
@@ -12421,7 +13296,13 @@ paths:
           in: query
           name: applied
           schema:
+            format: int64
             type: integer
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -12432,6 +13313,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Status of the node that answers; other nodes may use it with their certificate
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12454,6 +13337,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The archive adapters of the node that answers
+      tags:
+        - Node
       x-right: feed.read
       x-roles:
         - administrator
@@ -12479,6 +13364,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Wrong passwords of an account that this node has sent to Active Directory, to avoid a lockout
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12494,7 +13381,13 @@ paths:
           in: query
           name: at
           schema:
+            format: int64
             type: integer
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -12505,6 +13398,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Chain value and hash of the state at an offset, on the node that answers; they are equal on all nodes
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12527,6 +13422,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: What this node knows of the runs of LDAP directories
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: user.read
       x-roles:
@@ -12549,6 +13446,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Compliance feeds with the status on the node that answers; other nodes may use it with their certificate
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: feed.read
       x-roles:
@@ -12575,6 +13474,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The deliveries of a feed that the answering node has in its directories
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: feed.read
       x-roles:
@@ -12597,6 +13498,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Wrong passwords that the node which answers has counted in the last minutes, so that all nodes slow down guessing
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12617,6 +13520,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Public keys with which the node that answers can sign checkpoints
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12637,6 +13542,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Clock, disk, certificate and unusual settings of the node that answers
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
       x-roles:
@@ -12660,11 +13567,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: The part of a SIP trace that the node which answers sees; only for the node that recorded it
+      tags:
+        - Node
       x-nodes: other nodes may ask with their certificate
       x-right: pool.itself
       x-roles: []
@@ -12688,6 +13600,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove the notice of monitoring
+      tags:
+        - Notice
       x-right: configuration.change
       x-roles:
         - administrator
@@ -12703,6 +13617,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The notice of monitoring, and who has accepted it
+      tags:
+        - Notice
       x-right: user.read
       x-roles:
         - administrator
@@ -12734,6 +13650,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set the notice of monitoring, which people must accept in the web client
+      tags:
+        - Notice
       x-right: configuration.change
       x-roles:
         - administrator
@@ -12750,15 +13668,24 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: This description as JSON
+      tags:
+        - Openapi
   /openapi.yaml:
     get:
       operationId: getOpenapiYaml
       responses:
         "200":
+          content:
+            application/yaml:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: This description
+      tags:
+        - Openapi
   /policies:
     get:
       operationId: getPolicies
@@ -12772,11 +13699,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -12795,6 +13724,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Policies, by scope
+      tags:
+        - Policies
       x-right: policy.read
       x-roles:
         - administrator
@@ -12831,6 +13762,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a policy for a scope
+      tags:
+        - Policies
       x-right: policy.change
       x-roles:
         - administrator
@@ -12864,6 +13797,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a policy; the global one is reset
+      tags:
+        - Policies
       x-right: policy.change
       x-roles:
         - administrator
@@ -12890,6 +13825,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One policy
+      tags:
+        - Policies
       x-right: policy.read
       x-roles:
         - administrator
@@ -12926,6 +13863,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a policy; users who may no longer use persistent chat leave all rooms
+      tags:
+        - Policies
       x-right: policy.change
       x-roles:
         - administrator
@@ -12955,6 +13894,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Grant a policy to users, to all of them or none
+      tags:
+        - Policies
       x-right: policy.grant
       x-roles:
         - administrator
@@ -12978,6 +13919,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Domain, address, site and leader of the pool
+      tags:
+        - Pool
       x-right: pool.read
       x-roles:
         - administrator
@@ -13009,6 +13952,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set the site of the pool
+      tags:
+        - Pool
       x-right: pool.change
       x-roles:
         - administrator
@@ -13016,6 +13961,12 @@ paths:
   /projections:
     get:
       operationId: getProjections
+      parameters:
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -13028,6 +13979,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Projections on the node that answers
+      tags:
+        - Projections
       x-right: projection.read
       x-roles:
         - administrator
@@ -13048,6 +14001,11 @@ paths:
           name: keep_alive
           schema:
             type: boolean
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -13057,11 +14015,16 @@ paths:
                 $ref: '#/components/schemas/ProjectionStatus'
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/ProjectionStatus'
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a projection of the node that answers again from the log; the present data is used until the new data is complete
+      tags:
+        - Projections
       x-right: projection.rebuild
       x-roles:
         - administrator
@@ -13081,6 +14044,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Posts, waits and people of the last hour, by minute, since the node that answers has started
+      tags:
+        - Pulse
       x-right: pool.read
       x-roles:
         - administrator
@@ -13118,6 +14083,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: End the pause of automatic deletion, and open a closed pool; what_if shows what is due, and shows operators the totals
+      tags:
+        - Resume
       x-right: pool.resume
       x-roles:
         - administrator
@@ -13147,6 +14114,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Close review items with a verdict, all of them or none
+      tags:
+        - Review
       x-right: review.decide
       x-roles:
         - administrator
@@ -13167,6 +14136,7 @@ paths:
           in: query
           name: around
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -13185,6 +14155,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Display review items with their texts and context; only displayed items can be decided
+      tags:
+        - Review
       x-recorded: true
       x-right: review.decide
       x-roles:
@@ -13254,6 +14226,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: answer with all selected items as a CSV file for a spreadsheet
           in: query
@@ -13273,10 +14246,16 @@ paths:
                 items:
                   $ref: '#/components/schemas/ReviewItem'
                 type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Items that the caller can review, with notes and actions but without texts; of open ones first the reports, then the others by queue, day and room
+      tags:
+        - Review
       x-recorded: true
       x-right: review.decide
       x-roles:
@@ -13314,6 +14293,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Leave the verdict on a review item to another person
+      tags:
+        - Review
       x-right: review.decide
       x-roles:
         - administrator
@@ -13341,11 +14322,16 @@ paths:
       responses:
         "200":
           content:
-            application/octet-stream: {}
+            application/octet-stream:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: The content of a file in the context of a review item
+      tags:
+        - Review
       x-recorded: true
       x-right: review.decide
       x-roles:
@@ -13377,6 +14363,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Hide the message of a review item from users, with all its versions and files
+      tags:
+        - Review
       x-right: message.hide
       x-roles:
         - administrator
@@ -13406,6 +14394,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set a legal hold on what the author of a review item wrote on that day
+      tags:
+        - Review
       x-right: hold.change
       x-roles:
         - administrator
@@ -13425,6 +14415,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The review queues of the caller, with their numbers of items
+      tags:
+        - Review
       x-right: review.decide
       x-roles:
         - administrator
@@ -13519,6 +14511,7 @@ paths:
           in: query
           name: chat_content_exceeds_mb
           schema:
+            format: int64
             type: integer
         - description: return principals as objects with details, not as strings
           in: query
@@ -13529,16 +14522,19 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -13557,6 +14553,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Rooms, by name
+      tags:
+        - Rooms
       x-right: room.read
       x-roles:
         - administrator
@@ -13598,6 +14596,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create a room
+      tags:
+        - Rooms
       x-right: room.create
       x-roles:
         - administrator
@@ -13631,6 +14631,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a room with its messages; the log still has its events without the text
+      tags:
+        - Rooms
       x-right: room.remove
       x-roles:
         - administrator
@@ -13651,6 +14653,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -13667,6 +14670,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One room
+      tags:
+        - Rooms
       x-right: room.read
       x-roles:
         - administrator
@@ -13713,6 +14718,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change a room; a new category moves it
+      tags:
+        - Rooms
       x-right: room.change
       x-roles:
         - administrator
@@ -13752,6 +14759,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove all messages of a room up to and including a time
+      tags:
+        - Rooms
       x-right: message.remove
       x-roles:
         - administrator
@@ -13768,21 +14777,25 @@ paths:
           in: query
           name: id
           schema:
+            format: int64
             type: integer
         - description: before the message with this message_id
           in: query
           name: before
           schema:
+            format: int64
             type: integer
         - description: after that one
           in: query
           name: after
           schema:
+            format: int64
             type: integer
         - description: only the thread of the message with this message_id, from its beginning or from after
           in: query
           name: thread
           schema:
+            format: int64
             type: integer
         - description: 'in the place of id: the first message with this file'
           in: query
@@ -13799,6 +14812,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: changes of the room's name, topic and description are entries, and not fields of the messages
           in: query
@@ -13822,6 +14836,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: 'A part of a room in the order of posting, by default its end: each message with all versions, and who removed it'
+      tags:
+        - Rooms
       x-recorded: true
       x-right: message.read
       x-roles:
@@ -13859,6 +14875,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Apply for one person to cross the information barriers of a room
+      tags:
+        - Rooms
       x-right: wall.change
       x-roles:
         - administrator
@@ -13899,6 +14917,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Approve a crossing that somebody else has applied for
+      tags:
+        - Rooms
       x-right: wall.change
       x-roles:
         - administrator
@@ -13939,6 +14959,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: End a crossing, or decline one that waits
+      tags:
+        - Rooms
       x-right: wall.change
       x-roles:
         - administrator
@@ -13970,11 +14992,16 @@ paths:
       responses:
         "200":
           content:
-            application/octet-stream: {}
+            application/octet-stream:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: The content of a file that was shared in a room
+      tags:
+        - Rooms
       x-recorded: true
       x-right: message.read
       x-roles:
@@ -14006,11 +15033,13 @@ paths:
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas
           in: query
@@ -14035,10 +15064,16 @@ paths:
                 items:
                   $ref: '#/components/schemas/Insider'
                 type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Who could read a room, from when to when and why, and who did; the room may have been removed
+      tags:
+        - Rooms
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -14102,12 +15137,14 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: only the messages with these message_ids
           in: query
           name: id
           schema:
             items:
+              format: int64
               type: integer
             type: array
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
@@ -14120,11 +15157,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/Message'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: Messages of a room, oldest first
+      tags:
+        - Rooms
       x-recorded: true
       x-right: message.read
       x-roles:
@@ -14167,6 +15209,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove, replace or hide messages of a room, with all their versions and files; the log still has the events without the text
+      tags:
+        - Rooms
       x-right: message.remove
       x-roles:
         - administrator
@@ -14200,6 +15244,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The settings and lists that a room had at a time, and who was in it
+      tags:
+        - Rooms
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -14219,6 +15265,7 @@ paths:
           in: query
           name: id
           schema:
+            format: int64
             type: integer
         - description: the file with this id
           in: query
@@ -14241,11 +15288,13 @@ paths:
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas
           in: query
@@ -14270,10 +15319,16 @@ paths:
                 items:
                   $ref: '#/components/schemas/Reader'
                 type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Who got a message, a file, or anything of a room, when and how
+      tags:
+        - Rooms
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -14306,6 +15361,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Why a user can, or cannot, enter a room
+      tags:
+        - Rooms
       x-right: eligible.read
       x-roles:
         - administrator
@@ -14343,6 +15400,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Erase the words of searches from the audit log
+      tags:
+        - Searches
       x-right: message.remove
       x-roles:
         - administrator
@@ -14376,6 +15435,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Stop requiring a second factor; whoever has one must still use it
+      tags:
+        - Second factor
       x-right: admin.change
       x-roles:
         - administrator
@@ -14397,6 +15458,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether roles need a second factor, and which accounts with a role have one
+      tags:
+        - Second factor
       x-right: admin.read
       x-roles:
         - administrator
@@ -14431,6 +15494,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Require a second factor for all roles in the console, or of everybody
+      tags:
+        - Second factor
       x-right: admin.change
       x-roles:
         - administrator
@@ -14447,6 +15512,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The caller and the allowed actions
+      tags:
+        - Self
   /self/tokens:
     get:
       operationId: getSelfTokens
@@ -14462,6 +15529,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The tokens that act as the caller, whoever has issued them
+      tags:
+        - Self
       x-right: token.own
       x-roles:
         - administrator
@@ -14492,6 +15561,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Issue a short-lived token to the caller; it ends no later than the token of the request
+      tags:
+        - Self
       x-right: token.own
       x-roles:
         - administrator
@@ -14522,6 +15593,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Revoke a token of the caller, and those that were issued with it
+      tags:
+        - Self
       x-right: token.own
       x-roles:
         - administrator
@@ -14552,6 +15625,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: End the sign-ins, tokens and connections of all users
+      tags:
+        - Sign ins
       x-right: admin.change
       x-roles:
         - administrator
@@ -14568,6 +15643,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Accounts and sign-ins that the single sign-on provider cannot end, and people with two accounts
+      tags:
+        - Single sign on
       x-right: user.read
       x-roles:
         - administrator
@@ -14590,11 +15667,16 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                format: binary
+                type: string
+              x-line-schema:
                 $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
       summary: The SIP messages of a user or an IP address on all nodes, without credentials, names and texts
+      tags:
+        - Sip
       x-right: sip.trace
       x-roles:
         - administrator
@@ -14614,6 +15696,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Status of all nodes; one that does not answer within 2 s is down
+      tags:
+        - Status
       x-right: pool.read
       x-roles:
         - administrator
@@ -14646,6 +15730,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Supervisions, by number
+      tags:
+        - Supervisions
       x-right: supervision.read
       x-roles:
         - administrator
@@ -14681,6 +15767,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: End a supervision after its current period
+      tags:
+        - Supervisions
       x-right: supervision.change
       x-roles:
         - administrator
@@ -14708,6 +15796,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One supervision, even if it is removed
+      tags:
+        - Supervisions
       x-right: supervision.read
       x-roles:
         - administrator
@@ -14753,6 +15843,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create or change a supervision; all changes but those of the reviewers wait for the next period
+      tags:
+        - Supervisions
       x-right: supervision.change
       x-roles:
         - administrator
@@ -14782,6 +15874,7 @@ paths:
           in: query
           name: earlier
           schema:
+            format: int64
             type: integer
         - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
           in: query
@@ -14801,11 +15894,16 @@ paths:
       responses:
         "200":
           content:
-            application/zip: {}
+            application/zip:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: A signed report of a supervision, also a removed one, as one zip file for parley-verify. It has no texts. If the rest cannot be written, the connection is aborted
+      tags:
+        - Supervisions
       x-recorded: true
       x-right: supervision.read
       x-roles:
@@ -14825,11 +15923,13 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -14848,6 +15948,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Organisational units, by distinguished name
+      tags:
+        - Units
       x-right: user.read
       x-roles:
         - administrator
@@ -14889,6 +15991,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create an organisational unit
+      tags:
+        - Units
       x-right: user.change
       x-roles:
         - administrator
@@ -14923,6 +16027,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an empty organisational unit that no category refers to
+      tags:
+        - Units
       x-right: user.change
       x-roles:
         - administrator
@@ -14950,6 +16056,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One organisational unit
+      tags:
+        - Units
       x-right: user.read
       x-roles:
         - administrator
@@ -14991,6 +16099,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change or move an organisational unit
+      tags:
+        - Units
       x-right: user.change
       x-roles:
         - administrator
@@ -15008,6 +16118,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Whether the upgrade is finished, what prevents that, and whose access it has widened
+      tags:
+        - Upgrade
       x-right: pool.read
       x-roles:
         - administrator
@@ -15034,6 +16146,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make the pool write the newest format; afterwards no node can go back to an earlier release
+      tags:
+        - Upgrade
       x-right: pool.change
       x-roles:
         - administrator
@@ -15051,6 +16165,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The last backup and drill
+      tags:
+        - Upkeep
       x-right: pool.read
       x-roles:
         - administrator
@@ -15099,16 +16215,19 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: leave out so many results at the start; the header Parley-Total has the number of all
           in: query
           name: skip
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -15127,6 +16246,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Accounts, by address
+      tags:
+        - Users
       x-right: user.read
       x-roles:
         - administrator
@@ -15173,6 +16294,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Create an account
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15207,6 +16330,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an account with its sessions and roles
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15228,6 +16353,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: fail unless this is the domain of the pool
           in: query
@@ -15244,6 +16370,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One user
+      tags:
+        - Users
       x-right: user.read
       x-roles:
         - administrator
@@ -15290,6 +16418,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change an account; a disabled user leaves all rooms
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15330,6 +16460,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Apply the changes from the single sign-on provider's groups claim that wait for a user
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15364,6 +16496,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15404,6 +16538,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Erase what a person has written, and list what stays; what_if gets the same answer
+      tags:
+        - Users
       x-right: message.remove
       x-roles:
         - administrator
@@ -15448,6 +16584,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15482,6 +16620,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Empty the profile of a user, who may have left, and let the pool erase its earlier versions
+      tags:
+        - Users
       x-right: message.remove
       x-roles:
         - administrator
@@ -15521,6 +16661,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a link with which a signed-in user enrols a first second factor, once and within 7 days
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15555,6 +16697,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove all second factors and recovery codes of a user, and sign the user's browsers out
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15596,6 +16740,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them
+      tags:
+        - Users
       x-right: user.change
       x-roles:
         - administrator
@@ -15625,6 +16771,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Sign-ins, tokens and connections of a user, oldest first
+      tags:
+        - Users
       x-right: user.read
       x-roles:
         - administrator
@@ -15639,6 +16787,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: leave out the review, a recorded read of the log
           in: query
@@ -15662,6 +16811,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Information barriers, by name; always without the review
+      tags:
+        - Walls
       x-right: wall.read
       x-roles:
         - administrator
@@ -15685,6 +16836,7 @@ paths:
           in: query
           name: result_size
           schema:
+            format: int64
             type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -15719,6 +16871,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Make an information barrier; it freezes the rooms that have both sides, or in which they have written
+      tags:
+        - Walls
       x-right: wall.change
       x-roles:
         - administrator
@@ -15753,6 +16907,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove an information barrier
+      tags:
+        - Walls
       x-right: wall.change
       x-roles:
         - administrator
@@ -15769,6 +16925,7 @@ paths:
           in: query
           name: list_size
           schema:
+            format: int64
             type: integer
         - description: leave out the review, a recorded read of the log
           in: query
@@ -15790,6 +16947,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: One information barrier, by name or GUID
+      tags:
+        - Walls
       x-right: wall.read
       x-roles:
         - administrator
@@ -15830,6 +16989,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change the exempt rooms of an information barrier
+      tags:
+        - Walls
       x-right: wall.change
       x-roles:
         - administrator
@@ -15870,6 +17031,8 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Give frozen rooms to one side of an information barrier, for good
+      tags:
+        - Walls
       x-right: wall.change
       x-roles:
         - administrator
@@ -15899,6 +17062,7 @@ paths:
           in: query
           name: earlier
           schema:
+            format: int64
             type: integer
         - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
           in: query
@@ -15932,11 +17096,16 @@ paths:
       responses:
         "200":
           content:
-            application/zip: {}
+            application/zip:
+              schema:
+                format: binary
+                type: string
           description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: A signed report on whether an information barrier held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted
+      tags:
+        - Walls
       x-recorded: true
       x-right: wall.read
       x-roles:
