@@ -1597,6 +1597,10 @@ components:
             type: string
           type: array
       type: object
+    ContentPolicyOrContentPolicyTrial:
+      anyOf:
+        - $ref: '#/components/schemas/ContentPolicy'
+        - $ref: '#/components/schemas/ContentPolicyTrial'
     ContentPolicyTrial:
       properties:
         erased:
@@ -3091,6 +3095,38 @@ components:
             type: string
           type: array
       type: object
+    Gain:
+      properties:
+        disabled:
+          description: the account gets the rooms only when it is enabled
+          type: boolean
+        hidden:
+          description: how many are secret, and hidden from the caller
+          format: int64
+          type: integer
+        leaves:
+          description: missing if the barrier itself changes
+          items:
+            $ref: '#/components/schemas/LeftSide'
+          type: array
+        name:
+          description: the display name, or else the address
+          type: string
+        room_count:
+          description: the number of all these rooms, including hidden ones
+          format: int64
+          type: integer
+        rooms:
+          description: the first 20 that a barrier kept the person out of, by name
+          items:
+            type: string
+          type: array
+        uncounted:
+          description: comparing the rooms would take too long
+          type: boolean
+        user:
+          type: string
+      type: object
     Gap:
       properties:
         kind:
@@ -3863,6 +3899,15 @@ components:
             $ref: '#/components/schemas/RoomUse'
           type: array
       type: object
+    LeftSide:
+      properties:
+        side:
+          description: its name
+          type: string
+        wall:
+          description: name of the barrier
+          type: string
+      type: object
     Link:
       properties:
         address:
@@ -3916,6 +3961,54 @@ components:
           items:
             type: string
           type: array
+      type: object
+    Losing:
+      properties:
+        more:
+          description: further users who may lose access; their rooms were not compared
+          format: int64
+          type: integer
+        more_restricted:
+          description: further such users
+          format: int64
+          type: integer
+        restricted:
+          description: who could no longer post or manage
+          items:
+            $ref: '#/components/schemas/Restriction'
+          type: array
+        users:
+          description: by address
+          items:
+            $ref: '#/components/schemas/Loss'
+          type: array
+      type: object
+    Loss:
+      properties:
+        categories:
+          description: that would no longer admit the user
+          items:
+            type: string
+          type: array
+        chat:
+          description: the user could no longer use persistent chat at all
+          type: boolean
+        name:
+          type: string
+        room_count:
+          description: the number of all these rooms
+          format: int64
+          type: integer
+        rooms:
+          description: the first 5 that the user could no longer enter
+          items:
+            type: string
+          type: array
+        uncounted:
+          description: the rooms were not compared, because that would take too long
+          type: boolean
+        user:
+          type: string
       type: object
     Machine:
       properties:
@@ -4597,6 +4690,18 @@ components:
           description: one line of plain text from the contents of the file
           type: string
       type: object
+    Opening:
+      properties:
+        more:
+          description: further people who leave a side, or may get rooms
+          format: int64
+          type: integer
+        people:
+          description: 'the first 200: those who get rooms, then the others, by address'
+          items:
+            $ref: '#/components/schemas/Gain'
+          type: array
+      type: object
     OtherWriter:
       properties:
         seen:
@@ -5163,6 +5268,25 @@ components:
             $ref: '#/components/schemas/SharedRoom'
           type: array
         since:
+          type: string
+      type: object
+    Restriction:
+      properties:
+        name:
+          type: string
+        right:
+          description: post or manage
+          type: string
+        room_count:
+          description: the number of all these rooms
+          format: int64
+          type: integer
+        rooms:
+          description: the first 5
+          items:
+            type: string
+          type: array
+        user:
           type: string
       type: object
     Result:
@@ -7040,6 +7164,10 @@ components:
           format: int64
           type: integer
       type: object
+    WallOrTrial:
+      anyOf:
+        - $ref: '#/components/schemas/Wall'
+        - $ref: '#/components/schemas/Trial'
     WallReader:
       properties:
         name:
@@ -7101,6 +7229,47 @@ components:
         what:
           description: in words
           type: string
+      type: object
+    WhatIf:
+      properties:
+        effect:
+          allOf:
+            - $ref: '#/components/schemas/Effect'
+          description: of a change that needs an approval, or of an approval
+        events:
+          description: 'events that would be written; empty: nothing would change'
+          items:
+            type: object
+          type: array
+        losing:
+          allOf:
+            - $ref: '#/components/schemas/Losing'
+          description: who would lose access, whether they are connected or not
+        lowers_coverage:
+          description: 'where approvals are off: what messages would lose'
+          items:
+            type: string
+          type: array
+        messages:
+          description: 'of a removal: how many messages it would remove, replace or hide'
+          format: int64
+          type: integer
+        needs_approval:
+          description: what in it would need a reason and a second administrator, in words
+          items:
+            type: string
+          type: array
+        opening:
+          allOf:
+            - $ref: '#/components/schemas/Opening'
+          description: who would leave a side of a barrier, or get rooms across one
+        short_locks:
+          description: feeds whose lock would be shorter than a retention
+          items:
+            type: string
+          type: array
+        what_if:
+          type: boolean
       type: object
     WhoObject:
       properties:
@@ -7164,6 +7333,9 @@ info:
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.
 
+    With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the fields of
+    the schema WhatIf instead.
+
     An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
     results. Other lines report progress, and after a failure the last line is {"problem": ...}.
 
@@ -7193,7 +7365,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Nodes that accept new connections
       tags:
-        - Active servers
+        - ActiveServers
       x-right: pool.read
       x-roles:
         - administrator
@@ -7226,7 +7398,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Set the nodes that accept new connections; the others keep those they have
       tags:
-        - Active servers
+        - ActiveServers
       x-right: pool.change
       x-roles:
         - administrator
@@ -7365,7 +7537,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Add-ins, by name
       tags:
-        - Add ins
+        - AddIns
       x-right: addin.read
       x-roles:
         - administrator
@@ -7392,6 +7564,12 @@ paths:
               $ref: '#/components/schemas/AddInChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AddIn'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -7402,7 +7580,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Register an add-in
       tags:
-        - Add ins
+        - AddIns
       x-right: addin.change
       x-roles:
         - administrator
@@ -7432,7 +7610,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Remove an add-in that no room uses
       tags:
-        - Add ins
+        - AddIns
       x-right: addin.change
       x-roles:
         - administrator
@@ -7460,7 +7638,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: One add-in
       tags:
-        - Add ins
+        - AddIns
       x-right: addin.read
       x-roles:
         - administrator
@@ -7497,7 +7675,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Change an add-in
       tags:
-        - Add ins
+        - AddIns
       x-right: addin.change
       x-roles:
         - administrator
@@ -7542,7 +7720,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Tokens of administrators
       tags:
-        - Admin tokens
+        - AdminTokens
       x-right: admin.read
       x-roles:
         - administrator
@@ -7574,6 +7752,12 @@ paths:
               $ref: '#/components/schemas/TokenChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Token'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -7584,7 +7768,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Issue a token
       tags:
-        - Admin tokens
+        - AdminTokens
       x-right: admin.change
       x-roles:
         - administrator
@@ -7619,7 +7803,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Revoke a token; after the answer no node accepts it
       tags:
-        - Admin tokens
+        - AdminTokens
       x-right: admin.change
       x-roles:
         - administrator
@@ -7647,7 +7831,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: One token
       tags:
-        - Admin tokens
+        - AdminTokens
       x-right: admin.read
       x-roles:
         - administrator
@@ -7767,7 +7951,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Ask to turn approvals off
       tags:
-        - Approval rule
+        - ApprovalRule
       x-right: admin.change
       x-roles:
         - administrator
@@ -7784,7 +7968,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Whether erasing needs a second administrator
       tags:
-        - Approval rule
+        - ApprovalRule
       x-right: admin.read
       x-roles:
         - administrator
@@ -7821,7 +8005,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: 'Turn approvals on: what erases, or ends what keeps or archives messages, is then answered with the problem waits_for_approval'
       tags:
-        - Approval rule
+        - ApprovalRule
       x-right: admin.change
       x-roles:
         - administrator
@@ -8076,7 +8260,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Tokens with which programs use a room in the name of a user, by user
       tags:
-        - Bot tokens
+        - BotTokens
       x-right: user.read
       x-roles:
         - administrator
@@ -9587,6 +9771,12 @@ paths:
               $ref: '#/components/schemas/CategoryChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Category'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -9863,6 +10053,12 @@ paths:
               $ref: '#/components/schemas/ComplianceChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Compliance'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -9891,7 +10087,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Approvals, requests, review items, holds, and categories without archive or minimum retention
       tags:
-        - Compliance overview
+        - ComplianceOverview
       x-right: hold.read
       x-roles:
         - administrator
@@ -10070,6 +10266,12 @@ paths:
               $ref: '#/components/schemas/ConfigurationChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Configuration'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -10196,7 +10398,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Content policies, by name, without their terms
       tags:
-        - Content policies
+        - ContentPolicies
       x-right: supervision.read
       x-roles:
         - administrator
@@ -10233,7 +10435,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Remove a content policy
       tags:
-        - Content policies
+        - ContentPolicies
       x-right: supervision.change
       x-roles:
         - administrator
@@ -10257,7 +10459,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: One content policy
       tags:
-        - Content policies
+        - ContentPolicies
       x-right: supervision.read
       x-roles:
         - administrator
@@ -10304,13 +10506,13 @@ paths:
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/ContentPolicyTrial'
-          description: with what_if
+                $ref: '#/components/schemas/ContentPolicyOrContentPolicyTrial'
+          description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Set or change a content policy; without since, what_if has its usual answer
       tags:
-        - Content policies
+        - ContentPolicies
       x-right: supervision.change
       x-roles:
         - administrator
@@ -10491,7 +10693,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Let SIP devices also use the account's password or Kerberos
       tags:
-        - Device passwords
+        - DevicePasswords
       x-right: admin.change
       x-roles:
         - administrator
@@ -10508,7 +10710,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Whether SIP devices need device passwords, and who uses SIP without one
       tags:
-        - Device passwords
+        - DevicePasswords
       x-right: user.read
       x-roles:
         - administrator
@@ -10540,7 +10742,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Let SIP devices sign in only with device passwords
       tags:
-        - Device passwords
+        - DevicePasswords
       x-right: admin.change
       x-roles:
         - administrator
@@ -10787,7 +10989,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Accounts that may belong to one person, by their present, former and mail addresses
       tags:
-        - Duplicate accounts
+        - DuplicateAccounts
       x-right: user.read
       x-roles:
         - administrator
@@ -10933,6 +11135,12 @@ paths:
               $ref: '#/components/schemas/EndpointChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Endpoint'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -11732,7 +11940,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Stop reading the contents of files
       tags:
-        - File reading
+        - FileReading
       x-right: supervision.change
       x-roles:
         - administrator
@@ -11750,7 +11958,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Whether the pool reads the contents of files, and the number of files by outcome
       tags:
-        - File reading
+        - FileReading
       x-right: pool.read
       x-roles:
         - administrator
@@ -11782,7 +11990,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Read the contents of files again
       tags:
-        - File reading
+        - FileReading
       x-right: supervision.change
       x-roles:
         - administrator
@@ -11905,6 +12113,12 @@ paths:
               $ref: '#/components/schemas/GroupChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Group'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -12364,7 +12578,13 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/Invitations'
-          description: with what_if
+            application/x-ndjson:
+              schema:
+                format: binary
+                type: string
+              x-line-schema:
+                $ref: '#/components/schemas/Invitations'
+          description: done
         default:
           $ref: '#/components/responses/Problem'
       summary: Invite a list of people, and create the accounts that they lack; each request makes new links, which replace the last
@@ -12530,7 +12750,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: The buckets with Object Lock to which feeds may deliver, by the configuration of the node that answers
       tags:
-        - Locked buckets
+        - LockedBuckets
       x-right: feed.read
       x-roles:
         - administrator
@@ -13753,6 +13973,12 @@ paths:
               $ref: '#/components/schemas/PolicyChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Policy'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -14587,6 +14813,12 @@ paths:
               $ref: '#/components/schemas/RoomChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Room'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -14866,6 +15098,12 @@ paths:
               $ref: '#/components/schemas/NewCrossing'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Crossing'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -15436,7 +15674,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Stop requiring a second factor; whoever has one must still use it
       tags:
-        - Second factor
+        - SecondFactor
       x-right: admin.change
       x-roles:
         - administrator
@@ -15459,7 +15697,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Whether roles need a second factor, and which accounts with a role have one
       tags:
-        - Second factor
+        - SecondFactor
       x-right: admin.read
       x-roles:
         - administrator
@@ -15495,7 +15733,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Require a second factor for all roles in the console, or of everybody
       tags:
-        - Second factor
+        - SecondFactor
       x-right: admin.change
       x-roles:
         - administrator
@@ -15552,6 +15790,12 @@ paths:
               $ref: '#/components/schemas/OwnToken'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Token'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -15626,7 +15870,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: End the sign-ins, tokens and connections of all users
       tags:
-        - Sign ins
+        - SignIns
       x-right: admin.change
       x-roles:
         - administrator
@@ -15644,7 +15888,7 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: Accounts and sign-ins that the single sign-on provider cannot end, and people with two accounts
       tags:
-        - Single sign on
+        - SingleSignOn
       x-right: user.read
       x-roles:
         - administrator
@@ -15982,6 +16226,12 @@ paths:
               $ref: '#/components/schemas/UnitChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Unit'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -16285,6 +16535,12 @@ paths:
               $ref: '#/components/schemas/UserChange'
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/User'
+          description: with what_if
         "201":
           content:
             application/json:
@@ -16860,13 +17116,13 @@ paths:
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/Trial'
+                $ref: '#/components/schemas/WallOrTrial'
           description: with what_if
         "201":
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/Wall'
+                $ref: '#/components/schemas/WallOrTrial'
           description: done
         default:
           $ref: '#/components/responses/Problem'

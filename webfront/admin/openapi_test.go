@@ -6,7 +6,9 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
+	"path"
 	"reflect"
 	"regexp"
 	"slices"
@@ -38,6 +40,9 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
+
+With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the fields of
+the schema WhatIf instead.
 
 An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
 results. Other lines report progress, and after a failure the last line is {"problem": ...}.
@@ -93,6 +98,9 @@ func answerOf(s *openapi.Schemas, r admin.Route) openapi.Object {
 		return s.Content("application/zip", nil)
 	case r.Path == "/openapi.yaml":
 		return s.Content("application/yaml", nil)
+	case r.Foreseen != nil:
+		either := s.Either(reflect.TypeOf(r.Out), reflect.TypeOf(r.Foreseen))
+		return openapi.Object{"application/json": openapi.Object{"schema": either}}
 	}
 	content := s.Content("application/json", r.Out)
 	for _, p := range r.Params {
@@ -104,6 +112,10 @@ func answerOf(s *openapi.Schemas, r admin.Route) openapi.Object {
 		}
 	}
 	return content
+}
+
+func hasPreview(r admin.Route) bool {
+	return slices.ContainsFunc(r.Params, func(p objects.Param) bool { return p.Name == "what_if" })
 }
 
 // document generates the API description from the table of routes.
@@ -169,9 +181,8 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 			done["description"] = "one JSON object per line"
 		}
 		responses := map[string]any{fmt.Sprint(r.Status): done, "default": map[string]any{"$ref": "#/components/responses/Problem"}}
-		if r.Foreseen != nil {
-			foreseen := content("application/json", r.Foreseen)
-			responses["200"] = map[string]any{"description": "with what_if", "content": foreseen}
+		if hasPreview(r) && r.Status != http.StatusOK { // a client in C# fails unless both statuses have one type
+			responses["200"] = map[string]any{"description": "with what_if", "content": done["content"]}
 		}
 		if r.Only != "" {
 			text := "only from nodes before version 0.4: ask " + r.Only + " at Location"
@@ -183,6 +194,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 		}
 		paths[r.Path][strings.ToLower(r.Method)] = op
 	}
+	s.Of(reflect.TypeFor[adminapi.WhatIf]()) // only the description refers to it
 	maps.Copy(paths, bots.Paths)
 	maps.Copy(s.All, bots.Schemas)
 	return map[string]any{
@@ -268,7 +280,8 @@ func TestReleasedNamesStay(t *testing.T) {
 		}
 	}
 	for name, schema := range described["components"].(openapi.Object)["schemas"].(openapi.Object) {
-		present[name] = slices.Collect(maps.Keys(schema.(openapi.Object)["properties"].(openapi.Object)))
+		properties, _ := schema.(openapi.Object)["properties"].(openapi.Object) // anyOf has none
+		present[name] = slices.Collect(maps.Keys(properties))
 	}
 	released, err := os.ReadFile("testdata/openapi-names-0.6.txt")
 	if err != nil {
@@ -314,6 +327,38 @@ func TestDescriptionSuitsGenerators(t *testing.T) {
 		}
 	}
 	check("", described)
+}
+
+// A generated client reads the answer to what_if into the type of the usual answer, so no field may differ in its type.
+func TestPreviewsFitTheUsualAnswers(t *testing.T) {
+	s := newSchemas()
+	typesOfFields := func(of any) map[string]any {
+		ref, _ := s.Of(reflect.TypeOf(of))["$ref"].(string)
+		if ref == "" {
+			return nil
+		}
+		types := map[string]any{}
+		for name, field := range s.All[path.Base(ref)].(openapi.Object)["properties"].(openapi.Object) {
+			delete(field.(openapi.Object), "description")
+			types[name] = field
+		}
+		return types
+	}
+	preview := typesOfFields(adminapi.WhatIf{})
+	for _, r := range admin.Routes(newFixture(t).api) {
+		if !hasPreview(r) || r.Lines || r.Foreseen != nil || r.Path == "/keys" { // its released answer is a list
+			continue
+		}
+		usual := typesOfFields(r.Out)
+		if usual == nil {
+			t.Errorf("%s %s: the answer is no object", r.Method, r.Path)
+		}
+		for name, schema := range usual {
+			if usual["what_if"] == nil && preview[name] != nil && !reflect.DeepEqual(schema, preview[name]) {
+				t.Errorf("%s %s: %s is %v, but %v with what_if", r.Method, r.Path, name, schema, preview[name])
+			}
+		}
+	}
 }
 
 // Names are in lower snake case, bodies are read strictly, and each route has a description.

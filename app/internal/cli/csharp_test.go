@@ -249,6 +249,7 @@ func (c *cSharpClient) try(call scriptedCall) error {
 var valueInCall = regexp.MustCompile(`\$\w+(\.\w+)*`)
 
 func (c *cSharpClient) request(call scriptedCall) (request map[string]any, err error) {
+	c.values["now"] = time.Now().UTC().Format(time.RFC3339Nano)
 	arguments := valueInCall.ReplaceAllStringFunc(call.arguments, func(name string) string {
 		value, missing := c.value(name)
 		encoded, failed := json.Marshal(value)

@@ -90,6 +90,13 @@ func (s *Schemas) Content(mediaType string, body any) Object {
 	return Object{mediaType: stream}
 }
 
+// Either returns a reference to a schema such as WallOrTrial, for an answer that has one of two types.
+func (s *Schemas) Either(a, b reflect.Type) Object {
+	name, either := s.Name(a)+"Or"+s.Name(b), Object{"anyOf": []any{s.Of(a), s.Of(b)}}
+	s.All[name] = either
+	return Object{"$ref": "#/components/schemas/" + name}
+}
+
 func (s *Schemas) ofStruct(t reflect.Type) Object {
 	properties := Object{}
 	schema := Object{"type": "object", "properties": properties}
@@ -158,12 +165,11 @@ func OperationID(method, route string) string {
 	return id
 }
 
-// Tag returns a name such as "Admin tokens" for /admin-tokens/{token}. Generated clients name their classes after it,
+// Tag returns a name such as AdminTokens for /admin-tokens/{token}. Generated clients name their classes after it,
 // so the rule must not change.
 func Tag(route string) string {
 	first, _, _ := strings.Cut(strings.TrimPrefix(route, "/"), "/")
-	words := strings.ReplaceAll(strings.TrimSuffix(first, path.Ext(first)), "-", " ")
-	return strings.ToUpper(words[:1]) + words[1:]
+	return OperationID("", strings.TrimSuffix(first, path.Ext(first)))
 }
 
 // YAML encodes a document.

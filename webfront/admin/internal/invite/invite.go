@@ -22,7 +22,7 @@ import (
 func Route(server *core.Server) core.Route {
 	return core.Route{
 		Method: "POST", Path: "/invitations", Right: roles.UserChange,
-		In: adminapi.Invite{}, Out: adminapi.Invitations{}, Foreseen: adminapi.Invitations{},
+		In: adminapi.Invite{}, Out: adminapi.Invitations{},
 		Params: []core.Param{core.WhatIf, core.KeepAlive},
 		Summary: "Invite a list of people, and create the accounts that they lack; " +
 			"each request makes new links, which replace the last",

@@ -38,14 +38,19 @@ class Caller(HttpClient http, Recorder recorder)
 {
     static readonly Type[] Generated = [.. typeof(Caller).Assembly.GetTypes().Where(t => t.Namespace == "Parley")];
 
-    static readonly JsonSerializerOptions Json = new()
+    static readonly JsonSerializerOptions AllFields = new() { Converters = { new JsonStringEnumConverter() } };
+
+    static readonly JsonSerializerOptions Json = new(AllFields)
     {
-        Converters = { new JsonStringEnumConverter() },
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { DropUndescribedFields } },
     };
 
     static void DropUndescribedFields(JsonTypeInfo type)
     {
+        if (type.Properties.Count == 1) // NSwag gives a schema with anyOf no other property
+        {
+            return;
+        }
         foreach (var others in type.Properties.Where(p => p.IsExtensionData).ToList())
         {
             type.Properties.Remove(others);
@@ -65,8 +70,9 @@ class Caller(HttpClient http, Recorder recorder)
         var caller = new Caller(new HttpClient(recorder), recorder);
         while (Console.ReadLine() is string line)
         {
-            var outcome = await caller.Try(JsonSerializer.Deserialize<Call>(line));
-            Console.WriteLine(JsonSerializer.Serialize(outcome, Json));
+            var call = JsonSerializer.Deserialize<Call>(line);
+            var options = call.Arguments.ContainsKey("what_if") ? AllFields : Json; // a preview has other fields
+            Console.WriteLine(JsonSerializer.Serialize(await caller.Try(call), options));
         }
     }
 
