@@ -164,22 +164,24 @@ step_acme() {
 # Two validators check the OpenAPI document, and a client that is generated from it makes a room and posts as a bot.
 step_openapi() {
   have_node || not_tried "it needs Node.js 26 and npm"
+  # The generator calls the compiler's API, which TypeScript 7 does not have.
   npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/openapi" \
-    @readme/openapi-parser@5.2.0 @seriousme/openapi-schema-validator@2.7.0 \
-    @hey-api/openapi-ts@0.85.2 typescript@5.9.3 tsx@4.20.6
+    @readme/openapi-parser@12.0.3 @seriousme/openapi-schema-validator@2.12.0 \
+    @hey-api/openapi-ts@0.99.0 typescript@6.0.3 tsx@4.23.18
   run_tests ./app/internal/cli 'TestOpenAPITools$' -openapi-tools "$bin/openapi" -v
 }
 
 # NSwag generates a client in C#, which calls every operation of the OpenAPI document. Debian has no package of .NET.
 step_csharp() {
-  have node npm || apt_install nodejs npm
-  npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/nswag" nswag@14.7.1
+  have_node || not_tried "it needs Node.js 26 and npm"
+  npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/nswag" nswag@14.8.0
   PATH=$PATH:$bin/dotnet/lib/dotnet
   if ! have dotnet; then
     have micromamba || not_tried "install .NET 10, or micromamba, which gets it from conda-forge"
     micromamba create -q -y -p "$bin/dotnet" -c conda-forge dotnet=10
   fi
   export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+  export DOTNET_GENERATE_ASPNET_CERTIFICATE=false
   run_tests ./app/internal/cli 'TestCSharpClient$' -v \
     -nswag "$bin/nswag/node_modules/nswag/bin/binaries/Net100/dotnet-nswag.dll"
 }
