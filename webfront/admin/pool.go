@@ -314,7 +314,7 @@ func (a *API) removeMember(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if err := a.Pool.MayRemove(id); err != nil {
-		return err
+		return a.leaveToLeader(w, r, err)
 	}
 	return a.change(w, r, "remove", id, func(ctx context.Context) error { return a.Pool.Remove(ctx, id) })
 }
@@ -371,16 +371,8 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 		out.WhatIf = true
 		return answer.JSON(w, http.StatusOK, out)
 	}
-	err := do(r.Context())
-	if errors.Is(err, ErrNotLeader) {
-		l := leaderOf(a.Pool.Members())
-		if l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
-			a.core.PassOn(w, r, l)
-			return nil
-		}
-	}
-	if err != nil {
-		return err
+	if err := do(r.Context()); err != nil {
+		return a.leaveToLeader(w, r, err)
 	}
 	a.Logger.Info("membership changed", core.KeyAction, action, core.KeyNode, id, core.KeyAdmin, core.CallerOf(r).Who)
 	for _, m := range a.Pool.Members() {
@@ -389,6 +381,16 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 		}
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+// leaveToLeader passes a request on if it has failed because another node leads. It returns any other error.
+func (a *API) leaveToLeader(w http.ResponseWriter, r *http.Request, err error) error {
+	l := leaderOf(a.Pool.Members())
+	if !errors.Is(err, ErrNotLeader) || l.ID == "" || l.ID == a.Options.Node || l.HTTPS == "" {
+		return err
+	}
+	a.core.PassOn(w, r, l)
+	return nil
 }
 
 // onMember does something on the node in the path. Other nodes pass the request on.

@@ -41,6 +41,7 @@ func TestCommandsThroughBalancer(t *testing.T) {
 		}
 		through("projection wait --node " + node)
 		through("log verify --node " + node)
+		p.parley("pool", "remove", "n3", "--what-if", "--dir", p.dir, "--server", node) // only the leader can check it
 	}
 	if got := nodesIn(t, through("projection rebuild --all --json")); len(got) != 1 {
 		t.Errorf("the rebuilds are spread over %v", got)
