@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -92,7 +93,9 @@ func readOperations(t *testing.T) map[string]describedOperation {
 func TestGeneratedClientCallsEveryOperation(t *testing.T) {
 	left := readOperations(t)
 	for _, call := range readCalls(t) {
-		delete(left, call.operation)
+		if !slices.Contains(call.manner, "refused") || !strings.HasPrefix(call.operation, "get") { // reads must succeed
+			delete(left, call.operation)
+		}
 	}
 	if len(left) > 0 {
 		t.Errorf("add calls to %s, and run `make peers STEP=csharp`: %s", callsFile, slices.Sorted(maps.Keys(left)))
@@ -150,21 +153,23 @@ func valuesForCalls(t *testing.T, dir string) map[string]any {
 	return values
 }
 
-// compileCSharpClient generates the client with the options in the manual, and returns the file of the program.
+// compileCSharpClient generates the client as the manual says, and returns the file of the program.
 func compileCSharpClient(t *testing.T) string {
-	command := regexp.MustCompile(`(?m)^nswag (.*)$`).FindStringSubmatch(text(t, "../../../docs/reference/api.md"))
-	if command == nil {
-		t.Fatal("the manual has no command for NSwag")
+	recipe := regexp.MustCompile("(?s)\nnswag ([^\n]*).*?```csharp\n(.*?)```").
+		FindStringSubmatch(text(t, "../../../docs/reference/api.md"))
+	if recipe == nil {
+		t.Fatal("the manual has no command for NSwag with a class after it")
 	}
 	work := t.TempDir()
-	if err := os.CopyFS(work, os.DirFS(filepath.Dir(callsFile))); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(work, "openapi.yaml"), []byte(text(t, openAPIFile)), 0o600); err != nil {
+	if err := cmp.Or(
+		os.CopyFS(work, os.DirFS(filepath.Dir(callsFile))),
+		os.WriteFile(filepath.Join(work, "openapi.yaml"), []byte(text(t, openAPIFile)), 0o600),
+		os.WriteFile(filepath.Join(work, "Nulls.cs"), []byte(recipe[2]), 0o600),
+	); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{
-		append([]string{*nswag}, strings.Fields(command[1])...),
+		append([]string{*nswag}, strings.Fields(recipe[1])...),
 		{"build", "--disable-build-servers", "--source", work, "--output", "out"},
 	} {
 		cmd := exec.CommandContext(t.Context(), "dotnet", args...)
@@ -203,15 +208,17 @@ func startCSharpClient(t *testing.T, program, ca string) *cSharpClient {
 	return client
 }
 
+// errNotYet is a failure that can end by itself.
+var errNotYet = errors.New("still")
+
 func (c *cSharpClient) call(call scriptedCall) error {
-	err := c.try(call)
-	for late := time.Now().Add(time.Minute); err != nil && slices.Contains(call.manner, "until"); err = c.try(call) {
-		if time.Now().After(late) {
-			break
+	late := time.Now().Add(time.Minute)
+	for {
+		if err := c.try(call); !errors.Is(err, errNotYet) || time.Now().After(late) {
+			return err
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	return err
 }
 
 func (c *cSharpClient) try(call scriptedCall) error {
@@ -229,10 +236,11 @@ func (c *cSharpClient) try(call scriptedCall) error {
 	}
 	refused := outcome.Refused || strings.HasPrefix(outcome.Sent, `{"problem":`)
 	switch {
+	case strings.Contains(outcome.Sent, `"status":503`),
+		slices.Contains(call.manner, "until") && strings.TrimSpace(outcome.Sent) == "[]":
+		return fmt.Errorf("%w %s", errNotYet, outcome.Sent)
 	case outcome.Error != "" || refused != slices.Contains(call.manner, "refused"):
 		return fmt.Errorf("%.400s%.400s", outcome.Error, outcome.Sent)
-	case slices.Contains(call.manner, "until") && strings.TrimSpace(outcome.Sent) == "[]":
-		return fmt.Errorf("the answer is %s", outcome.Sent)
 	case outcome.Sent == "" || refused && !outcome.Refused: // no JSON, or the end of a stream
 		return nil
 	}

@@ -14,17 +14,17 @@ record Call(
     string LineSchema, bool OnlyFirstLine);
 
 // Sent is the answer, or the last line of a stream. Read is what the generated types have kept of it.
-record Outcome(string Url, string Sent, object Read, bool Refused = false, string Error = null);
+record Outcome(string Sent, object Read, bool Refused = false, string Error = null);
 
-// Recorder keeps the last request's address, and its answer if that is JSON.
+// Recorder keeps the last answer if it is JSON.
 class Recorder(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
-    public string Url, Answer, MediaType;
+    public string Answer, MediaType;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancel)
     {
         var response = await base.SendAsync(request, cancel);
-        (Url, Answer) = (request.RequestUri.ToString(), null);
+        Answer = null;
         MediaType = response.Content.Headers.ContentType?.MediaType;
         if (MediaType is "application/json" or "application/problem+json")
         {
@@ -83,15 +83,15 @@ class Caller(HttpClient http, Recorder recorder)
             var result = await Invoke(call);
             return result is Parley.FileResponse stream
                 ? await ReadStream(call, stream)
-                : new Outcome(recorder.Url, recorder.Answer, result);
+                : new Outcome(recorder.Answer, result);
         }
         catch (Parley.ApiException<Parley.Problem> refusal)
         {
-            return new Outcome(recorder.Url, recorder.Answer, refusal.Result, Refused: true);
+            return new Outcome(recorder.Answer, refusal.Result, Refused: true);
         }
         catch (Exception failure)
         {
-            return new Outcome(recorder.Url, null, null, Error: $"{failure.Message} {failure.InnerException?.Message}");
+            return new Outcome(null, null, Error: $"{failure.Message} {failure.InnerException?.Message}");
         }
     }
 
@@ -104,9 +104,12 @@ class Caller(HttpClient http, Recorder recorder)
         foreach (var (name, value) in call.Arguments)
         {
             var parameter = parameters.Single(p => Same(p.Name, name));
-            values[parameter.Position] = parameter.ParameterType == typeof(Stream)
-                ? new MemoryStream(Encoding.UTF8.GetBytes(value.GetString()))
-                : value.Deserialize(parameter.ParameterType, Json);
+            values[parameter.Position] = parameter.ParameterType.Name switch
+            {
+                nameof(Stream) => new MemoryStream(Encoding.UTF8.GetBytes(value.GetString())),
+                nameof(String) => value.ToString(), // also a number in a path
+                _ => value.Deserialize(parameter.ParameterType, Json),
+            };
         }
         http.DefaultRequestHeaders.Authorization = AuthenticationHeaderValue.Parse(call.Authorization);
         dynamic client = Activator.CreateInstance(method.DeclaringType, http);
@@ -122,17 +125,17 @@ class Caller(HttpClient http, Recorder recorder)
         using var reader = new StreamReader(response.Stream);
         if (recorder.MediaType != "application/x-ndjson")
         {
-            return new Outcome(recorder.Url, null, (await reader.ReadToEndAsync()).Length);
+            return new Outcome(null, (await reader.ReadToEndAsync()).Length);
         }
         var type = call.LineSchema == "" ? typeof(JsonElement) : Generated.Single(t => Same(t.Name, call.LineSchema));
-        var last = new Outcome(recorder.Url, null, null, Error: "the stream has no line");
+        var last = new Outcome(null, null, Error: "the stream has no line");
         while (await reader.ReadLineAsync() is string line)
         {
             if (line == "")
             {
                 continue;
             }
-            last = new Outcome(recorder.Url, line, JsonSerializer.Deserialize(line, type, Json));
+            last = new Outcome(line, JsonSerializer.Deserialize(line, type, Json));
             if (call.OnlyFirstLine)
             {
                 break;
