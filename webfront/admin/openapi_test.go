@@ -41,8 +41,8 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
 
-With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the fields of
-the schema WhatIf instead.
+With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the
+fields of the schema WhatIf instead.
 
 An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
 results. Other lines report progress, and after a failure the last line is {"problem": ...}.

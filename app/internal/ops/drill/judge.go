@@ -24,7 +24,8 @@ import (
 func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, error) {
 	rep := &Report{Pool: p.domain, Sandbox: p.sandbox != nil, Copy: p.sandbox != nil && p.sandbox.restored, Nodes: len(p.nodes), Clients: p.o.Clients, Version: version.Number,
 		Machine: fmt.Sprintf("%s/%s, %d processors", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()), Began: time.Now().UTC(), Passed: true,
-		Browsers: p.o.Clients / browserEvery, Objective: p.objective(), Operator: p.operator(ctx), Hosts: p.hosts, DoctorBefore: p.examine(ctx)}
+		Browsers: p.o.Clients / browserEvery, Objective: p.objective(), Operator: p.operator(ctx),
+		Hosts: p.hosts, DoctorBefore: p.examine(ctx)}
 	for _, why := range p.o.LeftOut {
 		rep.LeftOut = append(rep.LeftOut, why.Error())
 	}
