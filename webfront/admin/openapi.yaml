@@ -7336,8 +7336,8 @@ info:
     With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the
     fields of the schema WhatIf instead.
 
-    An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
-    results. Other lines report progress, and after a failure the last line is {"problem": ...}.
+    An answer of type application/x-ndjson is a stream with one JSON object per line. The items of its contentSchema are the
+    lines with results. Other lines report progress, and after a failure the last line is {"problem": ...}.
 
     The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
     server, not at /api/v1.
@@ -8151,10 +8151,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BackupPiece'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BackupPiece'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -8210,10 +8213,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BackupProgress'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BackupProgress'
           description: one JSON object per line
         "307":
           description: 'only from nodes before version 0.4: ask the leader at Location'
@@ -8443,10 +8449,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BotAPIEvent'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BotAPIEvent'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -8564,10 +8573,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BotAPIHeard'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BotAPIHeard'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -9430,10 +9442,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/FeedFile'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/FeedFile'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -10633,10 +10648,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/Result'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/Result'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -10895,10 +10913,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/DirectoryRun'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/DirectoryRun'
           description: one JSON object per line
         "307":
           description: 'only from nodes before version 0.4: ask the leader at Location'
@@ -10932,10 +10953,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/DirectoryImported'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/DirectoryImported'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -11395,10 +11419,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BucketLine'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BucketLine'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -11713,10 +11740,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/FeedFile'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/FeedFile'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -12580,10 +12610,13 @@ paths:
                 $ref: '#/components/schemas/Invitations'
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/Invitations'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/Invitations'
           description: done
         default:
           $ref: '#/components/responses/Problem'
@@ -12958,10 +12991,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/VerifyResult'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/VerifyResult'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -13345,10 +13381,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/FoundMessage'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/FoundMessage'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -13787,10 +13826,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/SIPTraceRecord'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -14241,10 +14283,13 @@ paths:
                 $ref: '#/components/schemas/ProjectionStatus'
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/ProjectionStatus'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/ProjectionStatus'
           description: done
         default:
           $ref: '#/components/responses/Problem'
@@ -15395,10 +15440,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/Message'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/Message'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -15911,10 +15959,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/SIPTraceRecord'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'

@@ -44,8 +44,8 @@ read what, before anything is read.
 With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the
 fields of the schema WhatIf instead.
 
-An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
-results. Other lines report progress, and after a failure the last line is {"problem": ...}.
+An answer of type application/x-ndjson is a stream with one JSON object per line. The items of its contentSchema are the
+lines with results. Other lines report progress, and after a failure the last line is {"problem": ...}.
 
 The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
 server, not at /api/v1.

@@ -70,7 +70,11 @@ type describedOperation struct {
 	ID        string `yaml:"operationId"`
 	Servers   []any
 	Responses map[string]struct {
-		Content map[string]map[string]map[string]any
+		Content map[string]struct {
+			Schema struct {
+				Lines struct{ Items map[string]any } `yaml:"contentSchema"`
+			}
+		}
 	}
 }
 
@@ -273,7 +277,7 @@ func (c *cSharpClient) request(call scriptedCall) (request map[string]any, err e
 	if operation.Servers == nil {
 		base += adminapi.Prefix
 	}
-	line, _ := operation.Responses["200"].Content[openapi.Lines][openapi.LineSchema]["$ref"].(string) // or none
+	line, _ := operation.Responses["200"].Content[openapi.Lines].Schema.Lines.Items["$ref"].(string) // or none
 	return map[string]any{
 		"Operation": call.operation, "Arguments": json.RawMessage(arguments),
 		"BaseUrl": base, "Authorization": authorization,

@@ -73,21 +73,18 @@ const (
 	File  = "application/octet-stream"
 )
 
-// LineSchema is the extension that has the schema of a stream's lines. The registered name x-oai-itemSchema is not
-// used, because some generators refuse names with that prefix.
-const LineSchema = "x-line-schema"
-
 // Content describes a body. Only JSON has the schema of body; any other media type is a stream of bytes, so that no
 // client tries to parse it as one value. For Lines, body is a line. It may be nil for a stream.
 func (s *Schemas) Content(mediaType string, body any) Object {
 	if mediaType == "application/json" || strings.HasSuffix(mediaType, "+json") {
 		return Object{mediaType: Object{"schema": s.Of(reflect.TypeOf(body))}}
 	}
-	stream := Object{"schema": Object{"type": "string", "format": "binary"}}
-	if body != nil {
-		stream[LineSchema] = s.Of(reflect.TypeOf(body))
+	stream := Object{"type": "string", "format": "binary"}
+	if body != nil { // not in an extension: generators drop the schemas to which no known keyword refers
+		stream["contentMediaType"] = mediaType
+		stream["contentSchema"] = Object{"type": "array", "items": s.Of(reflect.TypeOf(body))}
 	}
-	return Object{mediaType: stream}
+	return Object{mediaType: Object{"schema": stream}}
 }
 
 // Either returns a reference to a schema such as WallOrTrial, for an answer that has one of two types.

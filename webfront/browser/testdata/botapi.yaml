@@ -38,10 +38,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BotAPIEvent'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BotAPIEvent'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -159,10 +162,13 @@ paths:
           content:
             application/x-ndjson:
               schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BotAPIHeard'
+                  type: array
                 format: binary
                 type: string
-              x-line-schema:
-                $ref: '#/components/schemas/BotAPIHeard'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
