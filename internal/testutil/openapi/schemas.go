@@ -53,7 +53,7 @@ func (s *Schemas) Of(t reflect.Type) Object {
 	case reflect.Float64:
 		return Object{"type": "number"}
 	case reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64:
-		return Object{"type": "integer"}
+		return Integer()
 	case reflect.Slice:
 		return Object{"type": "array", "items": s.Of(t.Elem())}
 	case reflect.Map:
@@ -62,6 +62,36 @@ func (s *Schemas) Of(t reflect.Type) Object {
 		return s.ofStruct(t)
 	}
 	panic(fmt.Sprintf("the type %s has no schema", t))
+}
+
+// Integer returns the schema of all integers. Without the format, generators for C# and Java would use 32 bits.
+func Integer() Object { return Object{"type": "integer", "format": "int64"} }
+
+// Media types of streams.
+const (
+	Lines = "application/x-ndjson"
+	File  = "application/octet-stream"
+)
+
+// Content describes a body. Only JSON has the schema of body; any other media type is a stream of bytes, so that no
+// client tries to parse it as one value. For Lines, body is a line. It may be nil for a stream.
+func (s *Schemas) Content(mediaType string, body any) Object {
+	if mediaType == "application/json" || strings.HasSuffix(mediaType, "+json") {
+		return Object{mediaType: Object{"schema": s.Of(reflect.TypeOf(body))}}
+	}
+	stream := Object{"type": "string", "format": "binary"}
+	if body != nil { // not in an extension: generators drop the schemas to which no known keyword refers
+		stream["contentMediaType"] = mediaType
+		stream["contentSchema"] = Object{"type": "array", "items": s.Of(reflect.TypeOf(body))}
+	}
+	return Object{mediaType: Object{"schema": stream}}
+}
+
+// Either returns a reference to a schema such as WallOrTrial, for an answer that has one of two types.
+func (s *Schemas) Either(a, b reflect.Type) Object {
+	name, either := s.Name(a)+"Or"+s.Name(b), Object{"anyOf": []any{s.Of(a), s.Of(b)}}
+	s.All[name] = either
+	return Object{"$ref": "#/components/schemas/" + name}
 }
 
 func (s *Schemas) ofStruct(t reflect.Type) Object {
@@ -130,6 +160,13 @@ func OperationID(method, route string) string {
 		id += strings.ToUpper(part[:1]) + part[1:]
 	}
 	return id
+}
+
+// Tag returns a name such as AdminTokens for /admin-tokens/{token}. Generated clients name their classes after it,
+// so the rule must not change.
+func Tag(route string) string {
+	first, _, _ := strings.Cut(strings.TrimPrefix(route, "/"), "/")
+	return OperationID("", strings.TrimSuffix(first, path.Ext(first)))
 }
 
 // YAML encodes a document.
