@@ -3139,22 +3139,40 @@ components:
       type: object
     GrantPolicy:
       properties:
+        groups:
+          description: the policy applies to their members, at any depth
+          items:
+            type: string
+          type: array
         policy:
-          description: name of a policy for users; null revokes the users' grants
+          description: name of a policy for users; null revokes the grants
           type: string
+        units:
+          description: organisational units; the policy applies to users in and below them
+          items:
+            type: string
+          type: array
         users:
-          description: at least one
+          description: at least one user, group or unit is required
           items:
             type: string
           type: array
       type: object
     Granted:
       properties:
+        groups:
+          items:
+            type: string
+          type: array
         offset:
           format: int64
           type: integer
         policy:
           type: string
+        units:
+          items:
+            type: string
+          type: array
         users:
           items:
             type: string
@@ -3194,6 +3212,9 @@ components:
               - $ref: '#/components/schemas/WhoObject'
           type: array
         name:
+          type: string
+        policy:
+          description: chat policy that is granted to the group
           type: string
         revision:
           format: int64
@@ -4801,6 +4822,16 @@ components:
           description: users to whom it is granted
           format: int64
           type: integer
+        granted_groups:
+          description: names of the groups to which it is granted
+          items:
+            type: string
+          type: array
+        granted_units:
+          description: distinguished names of the units to which it is granted
+          items:
+            type: string
+          type: array
         identity:
           type: string
         revision:
@@ -6756,6 +6787,9 @@ components:
         parent:
           description: 'distinguished name of the parent; empty: the top'
           type: string
+        policy:
+          description: chat policy that is granted to the unit
+          type: string
         revision:
           format: int64
           type: integer
@@ -6885,6 +6919,12 @@ components:
           items:
             type: string
           type: array
+        effective_policy:
+          description: 'chat policy that applies to the user; empty: none'
+          type: string
+        effective_policy_reason:
+          description: 'for people: why that policy applies'
+          type: string
         email:
           type: string
         enable_persistent_chat:
@@ -12193,7 +12233,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Remove a group that no category refers to
+      summary: Remove a group that has no policy, and that no category refers to
       tags:
         - Groups
       x-right: user.change
@@ -14044,7 +14084,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: remove it even if it is granted to users
+        - description: remove it even if it is granted
           in: query
           name: force
           schema:
@@ -14161,7 +14201,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Grant a policy to users, to all of them or none
+      summary: Grant a policy to users, groups and organisational units, to all of them or none
       tags:
         - Policies
       x-right: policy.grant
@@ -16327,7 +16367,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Remove an empty organisational unit that no category refers to
+      summary: Remove an empty organisational unit that has no policy, and that no category refers to
       tags:
         - Units
       x-right: user.change
