@@ -206,6 +206,47 @@ step_compose() {
   on_machines compose.sh package image
 }
 
+need_helm() {
+  PATH=$bin/helm/bin:$PATH
+  if ! have helm; then
+    have micromamba || not_tried "install Helm 4, or micromamba, which gets it from conda-forge"
+    micromamba create -q -y -p "$bin/helm" -c conda-forge kubernetes-helm=4
+  fi
+}
+
+# Helm renders the chart as the generator of kubernetes.yaml does.
+step_helm() {
+  need_helm
+  run_tests ./cmd/packaging 'TestHelm$' -helm helm -v
+}
+
+# The guide for Kubernetes runs on a cluster with a real kubelet. Debian has no package of Kubernetes.
+step_kubernetes() {
+  local tools=$bin/kubernetes package dist=$bin/kubernetes-dist
+  [ "$(id -u)" = 0 ] || not_tried "a kubelet needs root"
+  need_helm
+  if [ ! -x "$tools/bin/kubelet" ]; then
+    have micromamba || not_tried "install micromamba, which gets Kubernetes from conda-forge"
+    micromamba create -q -y -p "$tools" -c conda-forge etcd coredns kubernetes-{server,node,client}=1.34
+  fi
+  need nftables iproute2 libseccomp2 umoci skopeo gcc libc6-dev curl jq openssl unzip prometheus
+  for package in containerd runc containernetworking-plugins; do
+    unpack $package kubernetes # installed, they would start a service, or replace Docker's
+  done
+  ln -sf "$(command -v helm)" "$tools/bin/"
+
+  rm -rf "$dist"
+  make --no-print-directory image DIST="$dist/new" BIN="$bin"
+  cp "$bin/static/parley" "$dist/new/"
+  VERSION=$(cmd/packaging/version.sh) cmd/packaging/chart.sh "$dist/new"
+  build_release "$previous_release"
+  cp -r "$bin/static" "$dist/old"
+  cp "$bin/released/$previous_release" "$dist/old/parley"
+  VERSION=previous cmd/packaging/image.sh "$dist/old" "$dist/old" "$GO"
+  git show "$previous_release:cmd/packaging/kubernetes.yaml" >"$dist/old/kubernetes.yaml"
+  "$PWD/scripts/machines/kubernetes.sh" "$tools" "$dist"
+}
+
 # A pool of each release is upgraded while clients post.
 step_upgrade() {
   local release
@@ -216,4 +257,5 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd timer compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd timer compose helm \
+kubernetes upgrade" "$@"

@@ -79,6 +79,7 @@ release_macos() {
   printf '     "licenses": [{"license": {"id": "BSD-3-Clause"}}]},\n'
 } >"$work/other-components"
 scripts/verifier.sh all "$VERSION" "$out" >/dev/null
+cmd/packaging/chart.sh "$out" >/dev/null
 for architecture in amd64 arm64; do
   build linux $architecture
   build darwin $architecture

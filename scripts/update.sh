@@ -30,4 +30,9 @@ step_pages() {
   run_tests ./app/internal/node 'TestMetricsPage$|TestJobsPage$' -update
 }
 
-run_steps "codecs aliases goldens pages" "$@"
+# kubernetes.yaml comes from the Helm chart.
+step_manifest() {
+  run_tests ./cmd/packaging TestManifestFollowsTheChart -update
+}
+
+run_steps "codecs aliases goldens pages manifest" "$@"

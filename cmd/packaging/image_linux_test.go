@@ -122,7 +122,8 @@ func (e *engine) chat(admin container, nodes []container, sips [2]string) {
 // described returns a file, and the `pool init` of its comment.
 func described(t *testing.T, name string) (text []byte, init string) {
 	text, err := os.ReadFile(name)
-	if init = string(regexp.MustCompile(`pool init .*`).Find(text)); err != nil || init == "" {
+	init = regexp.MustCompile(`pool init .*`).FindString(strings.ReplaceAll(string(text), "\\\n#", ""))
+	if err != nil || init == "" {
 		t.Fatalf("%s: %q, %v", name, init, err)
 	}
 	return text, init
@@ -233,12 +234,10 @@ func kubernetes(t *testing.T) {
 	var nodes []container
 	spec := pod.Containers[0]
 	for i, host := range hosts[1:] {
-		c := container{host: host}
-		for _, a := range spec.Args {
-			c.args = append(c.args, strings.ReplaceAll(a, "$(INDEX)", fmt.Sprint(set.Spec.Ordinals.Start+i)))
-		}
+		c := container{host: host, args: spec.Args}
+		index := fmt.Sprint(set.Spec.Ordinals.Start + i)
 		for _, v := range spec.Env {
-			c.env = append(c.env, v.Name+"="+v.Value)
+			c.env = append(c.env, v.Name+"="+strings.ReplaceAll(v.Value, "$(INDEX)", index))
 		}
 		for _, m := range spec.Mounts {
 			at := mount{secrets[m.Name], m.Path, true}

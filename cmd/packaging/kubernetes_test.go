@@ -1,51 +1,128 @@
 package packaging
 
 import (
-	"bytes"
-	"maps"
-	"os"
+	"reflect"
+	"strconv"
+	"strings"
 	"testing"
-
-	"go.yaml.in/yaml/v3"
 )
 
-// Kubernetes' own rollout ignores the disruption budget, and a spread constraint lets two pods share a machine.
-func TestManifestKeepsTheMajority(t *testing.T) {
-	text, err := os.ReadFile("kubernetes.yaml")
-	if err != nil {
-		t.Fatal(err)
+// allValues changes every value of the chart.
+const allValues = `
+image: {repository: registry.example.com/chat, tag: "1.0"}
+imagePullSecrets: [{name: registry}]
+nodes: 5
+spreadBy: topology.kubernetes.io/zone
+resources: {requests: {cpu: "4", memory: 8Gi}}
+storage: {size: 1Ti, className: fast}
+archive: {claim: records}
+metrics: {tokenSha256: "0123456789012345678901234567890123456789012345678901234567890123"}
+publicUrl: https://chat.example.com
+service: {type: ClusterIP, annotations: {example.com/note: "a: #b"}}
+`
+
+const (
+	setSpec       = "StatefulSet/parley spec "
+	podSpec       = setSpec + "template spec "
+	containerSpec = podSpec + "containers parley "
+)
+
+// objectsOf returns the objects of a manifest by KIND/NAME.
+func objectsOf(t *testing.T, manifest string) map[string]any {
+	t.Helper()
+	objects := map[string]any{}
+	for text := range strings.SplitSeq("\n"+manifest, "\n---\n") {
+		if object := parseYAML[any](t, text); object != nil {
+			objects[field(object, "kind").(string)+"/"+field(object, "metadata name").(string)] = object
+		}
 	}
-	type term struct {
-		TopologyKey   string `yaml:"topologyKey"`
-		LabelSelector struct {
-			MatchLabels map[string]string `yaml:"matchLabels"`
-		} `yaml:"labelSelector"`
-	}
-	var set struct {
-		Spec struct {
-			UpdateStrategy struct{ Type string } `yaml:"updateStrategy"`
-			Template       struct {
-				Metadata struct{ Labels map[string]string }
-				Spec     struct {
-					Affinity struct {
-						Anti struct {
-							Required []term `yaml:"requiredDuringSchedulingIgnoredDuringExecution"`
-						} `yaml:"podAntiAffinity"`
-					}
-				}
+	return objects
+}
+
+// field follows a path of words, and returns nil if it leads nowhere. In a list, a word is an item's index or name.
+func field(value any, path string) any {
+	for word := range strings.FieldsSeq(path) {
+		list, _ := value.([]any)
+		object, _ := value.(map[string]any)
+		value = object[word]
+		for i, item := range list {
+			if word == strconv.Itoa(i) || field(item, "name") == word {
+				value = item
 			}
 		}
 	}
-	if err := yaml.Unmarshal(text[bytes.LastIndex(text, []byte("\n---\n")):], &set); err != nil {
-		t.Fatal(err)
+	return value
+}
+
+// checkFields compares fields of the manifest with values in YAML.
+func checkFields(t *testing.T, manifest string, want map[string]string) {
+	t.Helper()
+	objects := objectsOf(t, manifest)
+	for path, value := range want {
+		if got := field(objects, path); !reflect.DeepEqual(got, parseYAML[any](t, value)) {
+			t.Errorf("%s is %v, want %s", path, got, value)
+		}
 	}
-	if got := set.Spec.UpdateStrategy.Type; got != "OnDelete" {
-		t.Errorf("with the update strategy %q, Kubernetes replaces a pod while another is not ready", got)
+}
+
+// Kubernetes' own rollout ignores the disruption budget, and a spread constraint lets two pods share a machine.
+func TestManifestKeepsTheMajority(t *testing.T) {
+	const (
+		labels = "{app.kubernetes.io/name: parley}"
+		apart  = podSpec + "affinity podAntiAffinity requiredDuringSchedulingIgnoredDuringExecution 0 "
+	)
+	checkFields(t, readFile(t, "kubernetes.yaml"), map[string]string{
+		setSpec + "updateStrategy type":                        "OnDelete",
+		setSpec + "template metadata labels":                   labels,
+		apart + "topologyKey":                                  "kubernetes.io/hostname",
+		apart + "labelSelector matchLabels":                    labels,
+		"PodDisruptionBudget/parley spec maxUnavailable":       "1",
+		"PodDisruptionBudget/parley spec selector matchLabels": labels,
+	})
+}
+
+// Kubernetes refuses to change most of a StatefulSet, and the nodes' certificates contain the names.
+func TestManifestReplacesThatOfRelease06(t *testing.T) {
+	released := objectsOf(t, readFile(t, "testdata/kubernetes-0.6.yaml"))
+	current := objectsOf(t, readFile(t, "kubernetes.yaml"))
+	for _, path := range []string{
+		setSpec + "serviceName", setSpec + "selector", setSpec + "ordinals", setSpec + "podManagementPolicy",
+		setSpec + "volumeClaimTemplates", podSpec + "volumes", containerSpec + "volumeMounts",
+		containerSpec + "env PARLEY_DATA", "Service/parley", "Service/parley-nodes", "PodDisruptionBudget/parley",
+	} {
+		if got, want := field(current, path), field(released, path); want == nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is %v, but was %v", path, got, want)
+		}
 	}
-	pod := set.Spec.Template
-	apart := pod.Spec.Affinity.Anti.Required
-	if len(apart) == 0 || apart[0].TopologyKey != "kubernetes.io/hostname" ||
-		!maps.Equal(apart[0].LabelSelector.MatchLabels, pod.Metadata.Labels) {
-		t.Errorf("two pods may run on one machine: %+v", apart)
-	}
+}
+
+func TestValuesReachTheObjects(t *testing.T) {
+	const (
+		claim = setSpec + "volumeClaimTemplates 0 spec "
+		apart = podSpec + "affinity podAntiAffinity requiredDuringSchedulingIgnoredDuringExecution 0 "
+		env   = containerSpec + "env "
+	)
+	checkFields(t, render(t, allValues), map[string]string{
+		containerSpec + "image":                                     "registry.example.com/chat:1.0",
+		podSpec + "imagePullSecrets":                                "[{name: registry}]",
+		setSpec + "replicas":                                        "5",
+		podSpec + "volumes n5 secret secretName":                    "parley-n5",
+		podSpec + "volumes n6":                                      "null",
+		containerSpec + "volumeMounts n5 mountPath":                 "/etc/parley/n5",
+		apart + "topologyKey":                                       "topology.kubernetes.io/zone",
+		containerSpec + "resources requests memory":                 "8Gi",
+		claim + "resources requests storage":                        "1Ti",
+		claim + "storageClassName":                                  "fast",
+		podSpec + "volumes archive persistentVolumeClaim claimName": "records",
+		containerSpec + "volumeMounts archive mountPath":            "/mnt/archive",
+		env + "PARLEY_LISTEN_METRICS value":                         `":15015"`,
+		env + "PARLEY_METRICS_TOKEN_SHA256 value":                   `"` + strings.Repeat("0123456789", 7)[:64] + `"`,
+		"Service/parley-nodes spec ports metrics port":              "15015",
+		"Service/parley spec ports metrics":                         "null",
+		env + "PARLEY_PUBLIC_URL value":                             "https://chat.example.com",
+		"Service/parley spec ports public":                          "{name: public, port: 443, targetPort: 15012}",
+		"Service/parley spec type":                                  "ClusterIP",
+		"Service/parley spec externalTrafficPolicy":                 "null", // Kubernetes refuses it for this type
+		"Service/parley metadata annotations":                       `{example.com/note: "a: #b"}`,
+	})
 }

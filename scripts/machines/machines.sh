@@ -6,6 +6,7 @@
 # /dist on every machine. /mnt/share is one directory for all machines. They share a bridge, and have no route out.
 # shellcheck shell=bash
 source "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
+source scripts/machines/expect.sh
 tree=$1 dist=$2
 
 # In namespaces of the script's own, the host sees none of the mounts and links, and they end with the script.
@@ -22,45 +23,12 @@ install -d -m 755 "$share"
 machines=()
 declare -A supervisors # the process id of each running machine's systemd-nspawn
 
-# say TEXT names the next part of a test.
-say() {
-  echo "-- $SECONDS s: $*"
-}
-
 # on MACHINE COMMAND runs a shell command as root.
 on() {
   local init
   init=$(pgrep --parent "${supervisors[$1]}" --exact systemd) || return
   nsenter --all --target "$init" env -i PATH=/usr/sbin:/usr/bin HOME=/root PARLEY_DIR=/etc/parley \
     bash -e -o pipefail -c "$2"
-}
-
-# eventually COMMAND... repeats a command until it succeeds. After three minutes it fails with the last output.
-eventually() {
-  local end=$((SECONDS + 180)) output
-  until output=$("$@" 2>&1 </dev/null); do
-    if ((SECONDS > end)); then
-      printf 'waited in vain for: %s\n%s\n' "$*" "$output" >&2
-      return 1
-    fi
-    sleep 1
-  done
-}
-
-# prints PATTERN COMMAND... succeeds if the command does, and its output matches.
-prints() {
-  local output
-  output=$("${@:2}" 2>&1) && [[ $output =~ $1 ]] && return
-  printf 'expected success and "%s" from: %s\n%s\n' "$1" "${*:2}" "$output" >&2
-  return 1
-}
-
-# refuses PATTERN COMMAND... succeeds if the command fails, and its output matches.
-refuses() {
-  local output
-  ! output=$("${@:2}" 2>&1) && [[ $output =~ $1 ]] && return
-  printf 'expected a failure with "%s" from: %s\n%s\n' "$1" "${*:2}" "$output" >&2
-  return 1
 }
 
 # cgroups_of MACHINE prints the machine's place below the script's, in each hierarchy that systemd uses.

@@ -1,0 +1,280 @@
+#!/usr/bin/env bash
+# Runs every command of docs/operate/kubernetes.md. One pool is installed and tested. A second pool begins with the
+# manifest of the previous release, is upgraded, and loses volumes, while a bot posts.
+#
+#   scripts/machines/kubernetes.sh TOOLS DIST
+#
+# cluster.sh describes TOOLS. DIST/new has parley, its image and its chart. DIST/old has the previous release's parley,
+# image and manifest.
+source "$(dirname "$0")/cluster.sh"
+dist=$2
+guide=$project/docs/operate/kubernetes.md
+CHART=$(echo "$dist"/new/*.chart.tgz)
+PATH=$dist/new:$PATH
+
+# block LANGUAGE HEADING [NUMBER] prints a block of code of the guide, and notes that it was used.
+block() {
+  echo "$1 $2 ${3:-1}" >>"$work/used-blocks"
+  awk -v fence='```'"$1" -v heading="## $2" -v number="${3:-1}" '
+    /^## / { in_section = $0 == heading }
+    $0 == "```" { in_block = 0 }
+    in_block { print; found = 1 }
+    in_section && $0 == fence && ++seen == number { in_block = 1 }
+    END { exit !found }' "$guide"
+}
+
+# follow HEADING [NUMBER] runs commands of the guide in this shell.
+follow() {
+  local commands
+  commands=$(block sh "$@")
+  eval "$commands"
+}
+
+check_all_blocks_were_used() {
+  diff <(sort -u "$work/used-blocks") <(awk '
+    /^## / { heading = substr($0, 4) }
+    sub(/^```/, "") && $0 { print $0, heading, ++seen[$0, heading] }' "$guide" | sort)
+}
+
+# begin_pool NAMESPACE makes a namespace with volumes, and a directory with the guide's values.
+begin_pool() {
+  unset PARLEY_DIR PARLEY_SERVER
+  mkdir "$work/$1"
+  cd "$work/$1"
+  kubectl create namespace "$1"
+  kubectl config set-context --current --namespace "$1"
+  new_volume "$1-a"
+  new_volume "$1-b"
+  new_volume "$1-c"
+  block yaml Install >values.yaml
+  printf '%s\n' 'spreadBy: ""' 'resources: {requests: {cpu: 100m, memory: 256Mi}}' >>values.yaml # one small machine
+}
+
+# all_ready [VOTERS] succeeds if Kubernetes and parley find all nodes ready, and three of them vote.
+all_ready() {
+  kubectl get statefulset parley --output json | jq -e '.status.readyReplicas == .spec.replicas' &&
+    kubectl get pods --output json | jq -e 'all(.items[]; .metadata.deletionTimestamp == null)' &&
+    parley --dir pool --server https://chat.example.com:15012 pool status --all-ready --json |
+    jq -se --argjson voters "${1:-3}" 'map(select(.state == "leader" or .state == "voter")) | length >= $voters'
+}
+
+create_room_and_users() {
+  local user
+  for user in alice bob; do
+    (umask 077 && echo correct-horse >$user.secret)
+    parley user new $user --password-file $user.secret
+  done
+  parley category new General --allowed-members-add '*'
+  parley room new Lobby --category General --privacy public
+  token=$(https --user bob:correct-horse -X POST https://chat.example.com:15012/bots/v1/rooms/Lobby/token | jq -r .token)
+} >/dev/null
+
+https() {
+  curl --fail --silent --show-error --max-time 20 --cacert pool/ca.pem "$@"
+}
+
+# post TEXT [PORT] may be repeated, because the text is also the key of the request.
+post() {
+  https --header "Authorization: Bearer $token" --header "Idempotency-Key: $1" --data "$1" \
+    "https://chat.example.com:${2:-15012}/bots/v1/messages" >/dev/null && echo "$1" >>acknowledged
+}
+
+# start_posting NAME posts until stop_posting. It repeats a post until the pool acknowledges it, as a bot should.
+start_posting() {
+  touch posting
+  (
+    for ((number = 1; ; number++)); do
+      eventually post "post-$1-$number."
+      [ -e posting ] || break
+      sleep 0.3
+    done
+  ) &
+  poster=$!
+}
+
+stop_posting() {
+  rm posting
+  wait $poster
+}
+
+# has_each_post_once COMMAND... compares the texts that a command prints with the acknowledged posts.
+has_each_post_once() {
+  [ -s acknowledged ] && diff <(sort acknowledged) <("$@" | grep -o 'post-[a-z]*-[0-9]*\.' | sort)
+}
+
+archived_texts() {
+  find "$work/volumes/archive" -name '*.jsonl' -exec cat {} + | jq -r '.body // empty'
+}
+
+# watch_pods writes a line into the file "pods" for each change of a pod: its name, and "True" if it serves.
+watch_pods() {
+  local ready='{.status.conditions[?(@.type=="Ready")].status}'
+  kubectl get pods --watch --output jsonpath="{.metadata.name} {.metadata.deletionTimestamp}$ready"'{"\n"}' >pods &
+  watcher=$!
+  eventually grep parley-3 pods
+}
+
+check_pods_went_down_one_by_one() {
+  kill $watcher
+  prints '^3 pods went down, at most 1 at once$' awk '
+    { now += ($2 != "True") - is_down[$1]; is_down[$1] = $2 != "True" }
+    is_down[$1] && !was_down[$1]++ { pods++ }
+    now > most { most = now }
+    END { print pods " pods went down, at most " most " at once" }' pods
+}
+
+# lose_volume POD destroys the data of a node, and follows the guide. The pod then waits for a new volume.
+lose_volume() {
+  local volume commands
+  volume=$(kubectl get pvc "data-$1" --output jsonpath='{.spec.volumeName}')
+  commands=$(block sh "Replace a lost volume")
+  eventually rm -rf "$work/volumes/$volume/data"
+  eval "${commands//parley-3/$1}"
+}
+
+nodes_agree() {
+  parley pool status --json | jq -se 'map(.applied) | unique | length == 1'
+}
+
+all_pods_run() {
+  kubectl wait --timeout 0 --for jsonpath='{.status.containerStatuses[0].started}=true' pod/parley-{1,2,3}
+}
+
+scraped_nodes() {
+  curl --silent --get http://127.0.0.1:9090/api/v1/query --data-urlencode 'query=count(parley_raft_is_leader)' |
+    jq -r '.data.result[].value[1]'
+}
+
+install_and_test_a_pool() {
+  say "install"
+  begin_pool first
+  follow Install
+  publish parley
+  eventually all_ready
+  follow Install 2
+  create_room_and_users
+  eventually post post-first-1. 443
+  has_each_post_once parley message get Lobby --json
+
+  say "test message, drill and support bundle"
+  follow "Test the pool"
+  follow "Report a bug"
+  prints '"level"' unzip -p report.zip server-log.jsonl
+
+  say "add a node"
+  follow "Add a node"
+  new_volume first-d
+  echo 'nodes: 4' >>values.yaml
+  follow "Change a value or a setting"
+  eventually all_ready
+  prints 'n4 +standby' parley pool status
+
+  say "uninstall"
+  helm uninstall parley
+  eventually prints 'No resources' kubectl get pods
+  kubectl get pvc data-parley-{1,2,3,4} >/dev/null # the data stays
+}
+
+install_the_previous_release() {
+  local commands
+  say "install the previous release"
+  begin_pool chat
+  commands=$(block sh Install | grep -v '^helm')
+  PATH=$dist/old:$PATH eval "$commands"
+  for_one_machine "$dist/old/kubernetes.yaml" | kubectl apply -f -
+  publish parley
+  eventually all_ready
+  follow Install 2
+  create_room_and_users
+}
+
+for_one_machine() {
+  sed 's|image: .*|image: localhost/parley:previous|; s|topologyKey: .*|topologyKey: none|
+    s|requests: {cpu: .*|requests: {cpu: 100m, memory: 256Mi}|' "$1"
+}
+
+upgrade() {
+  local evictor
+  say "upgrade, with an archive, metrics and a changed setting"
+  start_posting upgrade
+  watch_pods
+  kubectl apply --dry-run=server -f "$project/cmd/packaging/kubernetes.yaml" # the way without Helm
+  openssl rand -hex 32 >metrics.token
+  echo "metrics: {tokenSha256: '$(sha256sum metrics.token | cut -d' ' -f1)'}" >>values.yaml
+  echo 'archive: {claim: archive}' >>values.yaml
+  echo 'site: north' | tee -a pool/n?/parley.yaml >/dev/null
+  follow "Change a value or a setting" 2
+  follow Upgrade
+
+  # The archive's claim is still missing, so the first new pod cannot start. The other pods must stay.
+  follow "Replace the pods" >evictions 2>&1 &
+  evictor=$!
+  eventually prints '^Pending$' kubectl get pod parley-1 --output jsonpath='{.status.phase}'
+  eventually prints '(disruption budget.*){4}' cat evictions
+  eventually post post-stalled-1.
+  new_volume archive ReadWriteMany
+  kubectl create -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "archive"},
+    "spec": {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}}'
+  eventually test ! -e /proc/$evictor
+  wait $evictor
+  eventually all_ready
+  check_pods_went_down_one_by_one
+  parley pool upgrade finish
+  prints '^north north north $' eval 'parley pool status --json | jq -j ".site + \" \""'
+  stop_posting
+
+  follow "Keep an archive"
+  block yaml "Collect metrics" >prometheus.yaml
+  cp pool/ca.pem .
+  daemon prometheus --config.file prometheus.yaml --web.listen-address 127.0.0.1:9090 --storage.tsdb.path metrics
+  eventually prints '^3$' scraped_nodes
+}
+
+lose_one_volume() {
+  say "lose a volume"
+  start_posting volume
+  lose_volume parley-3
+  new_volume chat-d
+  eventually all_ready
+  stop_posting
+}
+
+lose_the_majority() {
+  say "lose the majority"
+  eventually nodes_agree # what only the lost volumes had cannot be recovered
+  lose_volume parley-2
+  lose_volume parley-3
+  kubectl delete pod parley-1 # a node that kept running would let the pool continue without a recovery
+  new_volume chat-e
+  new_volume chat-f
+  eventually all_pods_run
+  start_posting recovery
+  refuses . parley pool status
+  follow "Reach a pool without a majority" >/dev/null &
+  eventually refuses 'NODE.*n1.*n2.*n3' follow "Reach a pool without a majority" 2
+  follow "Reach a pool without a majority" 2 || true
+
+  say "recover"
+  follow "Recover from a lost majority"
+  eventually all_ready 1
+  follow "Recover from a lost majority" 2
+  eventually all_ready
+  parley pool resume
+  stop_posting
+  prints pool_recovered parley log dump --kind pool_recovered
+}
+
+load_image "$dist"/old/*.image.tar localhost/parley:previous
+load_image "$dist"/new/*.image.tar \
+  "registry.example.com/parley:$(helm show chart "$CHART" | sed -n 's/^appVersion: //p')"
+install_and_test_a_pool
+install_the_previous_release
+upgrade
+lose_one_volume
+lose_the_majority
+
+say "look for $(wc -l <acknowledged) acknowledged posts"
+has_each_post_once eval 'parley log dump --kind posted --json | jq -r .body'
+eventually has_each_post_once archived_texts
+parley log verify
+check_all_blocks_were_used
