@@ -229,9 +229,9 @@ step_kubernetes() {
     have micromamba || not_tried "install micromamba, which gets Kubernetes from conda-forge"
     micromamba create -q -y -p "$tools" -c conda-forge etcd coredns kubernetes-{server,node,client}=1.34
   fi
-  need nftables iproute2 libseccomp2 umoci skopeo gcc libc6-dev curl jq openssl unzip prometheus
-  for package in containerd runc containernetworking-plugins; do
-    unpack $package kubernetes # installed, they would start a service, or replace Docker's
+  need libnftables1 libedit2 libseccomp2 iproute2 umoci skopeo gcc libc6-dev curl jq openssl unzip
+  for package in containerd runc containernetworking-plugins nftables prometheus; do
+    unpack $package kubernetes # installed, they would bring services, or replace the programs of Docker
   done
   ln -sf "$(command -v helm)" "$tools/bin/"
 

@@ -2,7 +2,7 @@
 #
 #   SCRIPT TOOLS ARGUMENT...
 #
-# TOOLS has Kubernetes, etcd, CoreDNS and Helm in bin, and the files of Debian's containerd, runc and network plugins.
+# TOOLS has Kubernetes, etcd, CoreDNS and Helm in bin, and the unpacked Debian packages that scripts/peers.sh names.
 #
 # The script runs as process 1 of its own namespaces, so all processes, mounts and links end with it. The cluster has no
 # route out, pulls no image, and sees nothing of the caller's environment. A kubelet tunes the kernel of its machine, so
@@ -20,7 +20,7 @@ if [ $$ != 1 ] || [ -z "${CLUSTER_DIR:-}" ]; then
   work=$(mktemp -d /var/tmp/parley-cluster-XXXXXX)
   trap 'rm -rf --one-file-system "$work"' EXIT
   "${isolated[@]}" env -i CLUSTER_DIR="$work" HOME="$work" KUBECONFIG="$work/kubeconfig" \
-    PATH="$tools/bin:$tools/usr/bin:/usr/sbin:/usr/bin" "$0" "$@" </dev/null
+    PATH="$tools/bin:$tools/usr/bin:$tools/usr/sbin:/usr/sbin:/usr/bin" "$0" "$@" </dev/null
   exit
 fi
 work=$CLUSTER_DIR
@@ -100,7 +100,7 @@ EOF
     --service-account-signing-key-file accounts.key
   eventually kubectl get --raw /readyz
   daemon kube-controller-manager --kubeconfig kubeconfig --secure-port 0 --leader-elect=false \
-    --root-ca-file tls/apiserver.crt
+    --root-ca-file tls/apiserver.crt --flex-volume-plugin-dir /var/lib/plugins
   daemon kube-scheduler --kubeconfig kubeconfig --secure-port 0 --leader-elect=false
 }
 

@@ -159,7 +159,7 @@ install_and_test_a_pool() {
   say "test message, drill and support bundle"
   follow "Test the pool"
   follow "Report a bug"
-  prints '"level"' unzip -p report.zip server-log.jsonl
+  prints '"level"' unzip -p n1.zip server-log.jsonl
 
   say "add a node"
   follow "Add a node"

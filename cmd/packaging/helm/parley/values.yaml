@@ -7,6 +7,7 @@ image:
 imagePullSecrets: [] # such as [{name: registry}]
 
 # The pods parley-1, parley-2, … run the nodes n1, n2, …, whose files are in the secrets parley-n1, parley-n2, ….
+# Before you lower the number, remove the last node with `parley pool remove`.
 nodes: 3
 
 # No two pods run on machines with the same value of this label. Empty, for a trial: pods may share a machine.
@@ -21,7 +22,7 @@ storage:
   className: "" # empty: the cluster's default
 
 archive:
-  claim: "" # your claim with ReadWriteMany, which all pods mount at /mnt/archive
+  claim: "" # your claim with ReadWriteMany. All pods mount it at /mnt/archive, and write as the user 65532
 
 metrics:
   tokenSha256: "" # the SHA-256 of Prometheus's token. If set, each pod serves metrics on port 15015
