@@ -7,7 +7,7 @@ mkdir -p "$bin"
 
 # need PACKAGE... installs Debian packages, unless they are there.
 need() {
-  dpkg-query -W "$@" >/dev/null 2>&1 || apt_install --no-install-recommends "$@"
+  dpkg-query -W "$@" >/dev/null 2>&1 || apt_install --no-install-recommends --no-upgrade "$@"
 }
 
 # unpack PACKAGE DIR puts the files of a Debian package into $bin/DIR, without installing it.

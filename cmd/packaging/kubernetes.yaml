@@ -1,8 +1,20 @@
-# A pool of three nodes, for Kubernetes 1.31 or later; see docs/operate/containers.md. Set `image` below to your copy of the image, then:
+# A pool of three nodes, for Kubernetes 1.31 or later; see docs/operate/kubernetes.md.
+# "make update" generates this file from the Helm chart. In your copy, set "image" below, and run:
 #
-#   parley pool init --dir pool --domain contoso.test --name chat.contoso.test --same-ports --host n1=parley-1.parley-nodes --host n2=parley-2.parley-nodes --host n3=parley-3.parley-nodes
+#   parley pool init --dir pool --domain example.com --name chat.example.com --same-ports \
+#     --host n1=parley-1.parley-nodes --host n2=parley-2.parley-nodes --host n3=parley-3.parley-nodes
 #   for n in n1 n2 n3; do kubectl create secret generic parley-$n --from-file=pool/$n; done
 #   kubectl apply -f kubernetes.yaml
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: parley
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: parley}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -26,15 +38,6 @@ spec:
     - {name: sips, port: 15011}
     - {name: https, port: 15012}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: parley
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: parley}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,8 +47,8 @@ spec:
   replicas: 3
   ordinals: {start: 1}
   podManagementPolicy: Parallel # the first node does not get ready alone
-  # Kubernetes' own rollout would replace a pod while another is down. Evict the pods, as docs/operate/containers.md shows:
-  # evictions keep to the budget above.
+  # Kubernetes' own rollout would replace a pod while another is down. Evict the pods, as docs/operate/kubernetes.md
+  # shows: evictions keep to the disruption budget.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: parley}
@@ -59,7 +62,7 @@ spec:
       affinity:
         podAntiAffinity: # a pod waits rather than share a machine, whose loss would cost two votes
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
+            - topologyKey: "kubernetes.io/hostname"
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: parley}
       securityContext:
@@ -69,12 +72,13 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: parley
-          image: example.invalid/parley:0.7.0
-          args: [serve, --config, /etc/parley/n$(INDEX)/parley.yaml]
+          image: "example.invalid/parley:0.7.0"
+          args: [serve]
           env:
             - name: INDEX
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            - {name: PARLEY_CONFIG, value: /etc/parley/n$(INDEX)/parley.yaml} # also for `kubectl exec`
             - {name: PARLEY_DATA, value: /var/lib/parley/data}
           ports:
             - {name: sips, containerPort: 15011}
@@ -85,8 +89,7 @@ spec:
             httpGet: {scheme: HTTPS, port: 15012, path: /readyz}
             periodSeconds: 5
             timeoutSeconds: 4
-          resources:
-            requests: {cpu: "1", memory: 2Gi}
+          resources: {"requests":{"cpu":"1","memory":"2Gi"}}
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -99,7 +102,8 @@ spec:
             - {name: n3, mountPath: /etc/parley/n3, readOnly: true}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: n1, secret: {secretName: parley-n1, defaultMode: 288}} # 0440
+        # 288 is 0440. parley refuses any other mode that lets a group read a key.
+        - {name: n1, secret: {secretName: parley-n1, defaultMode: 288}}
         - {name: n2, secret: {secretName: parley-n2, defaultMode: 288}}
         - {name: n3, secret: {secretName: parley-n3, defaultMode: 288}}
   volumeClaimTemplates:

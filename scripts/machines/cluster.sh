@@ -17,7 +17,7 @@ machine=192.0.2.1 pod_network=198.51.100.0/24 service_network=203.0.113.0/25 bal
 if [ $$ != 1 ] || [ -z "${CLUSTER_DIR:-}" ]; then
   isolated=(unshare --net --mount --pid --uts --ipc --fork --kill-child --mount-proc)
   "${isolated[@]}" true || not_tried "this machine allows no namespaces"
-  work=$(mktemp -d /var/tmp/parley-cluster-XXXXXX)
+  work=$(mktemp -d "${TMPDIR:-/var/tmp}/parley-cluster-XXXXXX")
   trap 'rm -rf --one-file-system "$work"' EXIT
   "${isolated[@]}" env -i CLUSTER_DIR="$work" HOME="$work" KUBECONFIG="$work/kubeconfig" \
     PATH="$tools/bin:$tools/usr/bin:$tools/usr/sbin:/usr/sbin:/usr/bin" "$0" "$@" </dev/null
