@@ -36,6 +36,13 @@ check_all_blocks_were_used() {
     sub(/^```/, "") && $0 { print $0, heading, ++seen[$0, heading] }' "$guide" | sort)
 }
 
+# new_data_volumes NUMBER offers empty volumes to the claims of pods.
+new_data_volumes() {
+  for _ in $(seq "$1"); do
+    new_volume "data-$(openssl rand -hex 4)"
+  done
+}
+
 # begin_pool NAMESPACE makes a namespace with volumes, and a directory with the guide's values.
 begin_pool() {
   unset PARLEY_DIR PARLEY_SERVER
@@ -43,9 +50,7 @@ begin_pool() {
   cd "$work/$1"
   kubectl create namespace "$1"
   kubectl config set-context --current --namespace "$1"
-  new_volume "$1-a"
-  new_volume "$1-b"
-  new_volume "$1-c"
+  new_data_volumes 3
   block yaml Install >values.yaml
   printf '%s\n' 'spreadBy: ""' 'resources: {requests: {cpu: 100m, memory: 256Mi}}' >>values.yaml # one small machine
 }
@@ -163,7 +168,7 @@ install_and_test_a_pool() {
 
   say "add a node"
   follow "Add a node"
-  new_volume first-d
+  new_data_volumes 1
   echo 'nodes: 4' >>values.yaml
   follow "Change a value or a setting"
   eventually all_ready
@@ -234,7 +239,7 @@ lose_one_volume() {
   say "lose a volume"
   start_posting volume
   lose_volume parley-3
-  new_volume chat-d
+  new_data_volumes 1
   eventually all_ready
   stop_posting
 }
@@ -245,8 +250,7 @@ lose_the_majority() {
   lose_volume parley-2
   lose_volume parley-3
   kubectl delete pod parley-1 # a node that kept running would let the pool continue without a recovery
-  new_volume chat-e
-  new_volume chat-f
+  new_data_volumes 2
   eventually all_pods_run
   start_posting recovery
   refuses . parley pool status
