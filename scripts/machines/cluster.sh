@@ -15,6 +15,7 @@ project=$PWD tools=$1
 machine=192.0.2.1 pod_network=198.51.100.0/24 service_network=203.0.113.0/25 balancer=203.0.113.200
 
 if [ $$ != 1 ] || [ -z "${CLUSTER_DIR:-}" ]; then
+  [[ ! $project:$tools =~ (^|:)/(var/lib|var/log|run)/ ]] || not_tried "the cluster hides /var/lib, /var/log and /run"
   isolated=(unshare --net --mount --pid --uts --ipc --fork --kill-child --mount-proc)
   "${isolated[@]}" true || not_tried "this machine allows no namespaces"
   work=$(mktemp -d "${TMPDIR:-/var/tmp}/parley-cluster-XXXXXX")

@@ -71,7 +71,8 @@ create_room_and_users() {
   done
   parley category new General --allowed-members-add '*'
   parley room new Lobby --category General --privacy public
-  token=$(https --user bob:correct-horse -X POST https://chat.example.com:15012/bots/v1/rooms/Lobby/token | jq -r .token)
+  token=$(https --user bob:correct-horse -X POST https://chat.example.com:15012/bots/v1/rooms/Lobby/token |
+    jq -r .token)
 } >/dev/null
 
 https() {
@@ -108,7 +109,7 @@ has_each_post_once() {
 }
 
 archived_texts() {
-  find "$work/volumes/archive" -name '*.jsonl' -exec cat {} + | jq -r '.body // empty'
+  find "$work/volumes/archive" -name '*.jsonl' -exec cat {} + | jq -r '.text // empty'
 }
 
 # watch_pods writes a line into the file "pods" for each change of a pod: its name, and "True" if it serves.
@@ -137,8 +138,12 @@ lose_volume() {
   eval "${commands//parley-3/$1}"
 }
 
-nodes_agree() {
-  parley pool status --json | jq -se 'map(.applied) | unique | length == 1'
+# lose_two_volumes NAME leaves only parley-1. A recovery would lose the posts that only the other two nodes had. There
+# are none: once the pool has acknowledged a post without parley-2, parley-1 has all earlier posts and each later one.
+lose_two_volumes() {
+  lose_volume parley-2
+  eventually post "post-$1-0."
+  lose_volume parley-3
 }
 
 all_pods_run() {
@@ -161,23 +166,17 @@ install_and_test_a_pool() {
   eventually post post-first-1. 443
   has_each_post_once parley message get Lobby --json
 
-  say "test message, drill and support bundle"
+  say "test message, drills and support bundles"
   follow "Test the pool"
   follow "Report a bug"
+  prints '"n3"' unzip -p pool.zip status.json
   prints '"level"' unzip -p n1.zip server-log.jsonl
-
-  say "add a node"
-  follow "Add a node"
-  new_data_volumes 1
-  echo 'nodes: 4' >>values.yaml
-  follow "Change a value or a setting"
-  eventually all_ready
-  prints 'n4 +standby' parley pool status
+  prints 'goroutine' unzip -p n1.zip n1/goroutines.txt
 
   say "uninstall"
   helm uninstall parley
   eventually prints 'No resources' kubectl get pods
-  kubectl get pvc data-parley-{1,2,3,4} >/dev/null # the data stays
+  kubectl get pvc data-parley-{1,2,3} >/dev/null # the data stays
 }
 
 install_the_previous_release() {
@@ -202,6 +201,9 @@ upgrade() {
   local evictor
   say "upgrade, with an archive, metrics and a changed setting"
   start_posting upgrade
+  (umask 077 && openssl rand -hex 16 >backup.secret)
+  parley backup create --passphrase-file backup.secret backup
+  parley pool canary --passphrase-file backup.secret backup
   watch_pods
   kubectl apply --dry-run=server -f "$project/cmd/packaging/kubernetes.yaml" # the way without Helm
   openssl rand -hex 32 >metrics.token
@@ -209,6 +211,9 @@ upgrade() {
   echo 'archive: {claim: archive}' >>values.yaml
   echo 'site: north' | tee -a pool/n?/parley.yaml >/dev/null
   follow "Change a value or a setting" 2
+  echo 'storage: {size: 5Gi}' >>values.yaml
+  refuses 'updates to statefulset spec .* are forbidden' follow Upgrade
+  sed -i '/^storage:/d' values.yaml
   follow Upgrade
 
   # The archive's claim is still missing, so the first new pod cannot start. The other pods must stay.
@@ -235,6 +240,24 @@ upgrade() {
   eventually prints '^3$' scraped_nodes
 }
 
+# Helm must be able to change what kubectl had set, such as the number of pods.
+add_and_remove_a_node() {
+  say "add and remove a node"
+  start_posting nodes
+  follow "Add or remove a node"
+  new_data_volumes 1
+  echo 'nodes: 4' >>values.yaml
+  follow "Change a value or a setting"
+  eventually all_ready
+  prints 'n4 +standby' parley pool status
+  follow "Add or remove a node" 2
+  sed -i '/^nodes:/d' values.yaml
+  follow "Change a value or a setting"
+  eventually all_ready
+  refuses NotFound kubectl get pod parley-4
+  stop_posting
+}
+
 lose_one_volume() {
   say "lose a volume"
   start_posting volume
@@ -244,28 +267,36 @@ lose_one_volume() {
   stop_posting
 }
 
-lose_the_majority() {
-  say "lose the majority"
-  eventually nodes_agree # what only the lost volumes had cannot be recovered
-  lose_volume parley-2
-  lose_volume parley-3
-  kubectl delete pod parley-1 # a node that kept running would let the pool continue without a recovery
+recover_with_one_pod() {
+  say "lose the majority, and recover with one pod"
+  start_posting alone
+  lose_two_volumes alone
+  eventually refuses 'connection refused' parley pool status
+  follow "Reach a pool without a majority" >/dev/null & # ends with the pod
+  eventually refuses 'n1 +voter.*n2 +down.*n3 +down' follow "Reach a pool without a majority" 2
+  follow "Recover from a lost majority"
+  eventually post post-continued-1.
   new_data_volumes 2
   eventually all_pods_run
-  start_posting recovery
-  refuses . parley pool status
-  follow "Reach a pool without a majority" >/dev/null &
-  eventually refuses 'NODE.*n1.*n2.*n3' follow "Reach a pool without a majority" 2
-  follow "Reach a pool without a majority" 2 || true
-
-  say "recover"
-  follow "Recover from a lost majority"
-  eventually all_ready 1
   follow "Recover from a lost majority" 2
   eventually all_ready
   parley pool resume
   stop_posting
-  prints pool_recovered parley log dump --kind pool_recovered
+}
+
+recover_with_all_pods() {
+  say "lose the majority, and recover with all pods"
+  start_posting all
+  lose_two_volumes all
+  kubectl delete pod parley-1 # a node that kept running would let the pool continue without a recovery
+  new_data_volumes 2
+  eventually all_pods_run
+  follow "Recover from a lost majority" 3
+  eventually all_ready 1
+  follow "Recover from a lost majority" 4
+  eventually all_ready
+  parley pool resume
+  stop_posting
 }
 
 load_image "$dist"/old/*.image.tar localhost/parley:previous
@@ -274,11 +305,14 @@ load_image "$dist"/new/*.image.tar \
 install_and_test_a_pool
 install_the_previous_release
 upgrade
+add_and_remove_a_node
 lose_one_volume
-lose_the_majority
+recover_with_one_pod
+recover_with_all_pods
 
 say "look for $(wc -l <acknowledged) acknowledged posts"
 has_each_post_once eval 'parley log dump --kind posted --json | jq -r .body'
 eventually has_each_post_once archived_texts
+prints '^2$' eval 'parley log dump --kind pool_recovered --json | jq -s length'
 parley log verify
 check_all_blocks_were_used

@@ -7,7 +7,7 @@ image:
 imagePullSecrets: [] # such as [{name: registry}]
 
 # The pods parley-1, parley-2, … run the nodes n1, n2, …, whose files are in the secrets parley-n1, parley-n2, ….
-# Before you lower the number, remove the last node with `parley pool remove`.
+# Before you change the number, run `parley pool add` or `parley pool remove`.
 nodes: 3
 
 # No two pods run on machines with the same value of this label. Empty, for a trial: pods may share a machine.
