@@ -224,9 +224,10 @@ step_compose() {
 
 need_helm() {
   PATH=$bin/helm/bin:$PATH
-  if ! have helm; then
+  if [[ $(helm version --short 2>/dev/null) != v4.* ]]; then
     have micromamba || not_tried "install Helm 4, or micromamba, which gets it from conda-forge"
     micromamba create -q -y -p "$bin/helm" -c conda-forge kubernetes-helm=4
+    hash -r # the shell may remember an older Helm
   fi
 }
 

@@ -272,7 +272,7 @@ recover_with_one_pod() {
   start_posting alone
   lose_two_volumes alone
   eventually refuses 'connection refused' parley pool status
-  follow "Reach a pool without a majority" >/dev/null & # ends with the pod
+  follow "Reach a pool without a majority" >/dev/null 2>&1 & # it ends with the cluster
   eventually refuses 'n1 +voter.*n2 +down.*n3 +down' follow "Reach a pool without a majority" 2
   follow "Recover from a lost majority"
   eventually post post-continued-1.
