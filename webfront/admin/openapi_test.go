@@ -41,11 +41,11 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
 
-With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the fields of
-the schema WhatIf instead.
+With what_if=true, the status is 200. Unless the answer's schema has the field what_if, the answer then has the
+fields of the schema WhatIf instead.
 
-An answer of type application/x-ndjson is a stream with one JSON object per line. x-line-schema describes the lines with
-results. Other lines report progress, and after a failure the last line is {"problem": ...}.
+An answer of type application/x-ndjson is a stream with one JSON object per line. The items of its contentSchema are the
+lines with results. Other lines report progress, and after a failure the last line is {"problem": ...}.
 
 The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
 server, not at /api/v1.
