@@ -171,7 +171,7 @@ install_and_test_a_pool() {
   follow "Report a bug"
   prints '"n3"' unzip -p pool.zip status.json
   prints '"level"' unzip -p n1.zip server-log.jsonl
-  prints 'goroutine' unzip -p n1.zip n1/goroutines.txt
+  prints parley/raftnode unzip -p n1.zip n1/goroutines.txt
 
   say "uninstall"
   helm uninstall parley
