@@ -209,7 +209,7 @@ upgrade() {
   openssl rand -hex 32 >metrics.token
   echo "metrics: {tokenSha256: '$(sha256sum metrics.token | cut -d' ' -f1)'}" >>values.yaml
   echo 'archive: {claim: archive}' >>values.yaml
-  echo 'site: north' | tee -a pool/n?/parley.yaml >/dev/null
+  echo 'https: {max_connections: 4321}' | tee -a pool/n?/parley.yaml >/dev/null
   follow "Change a value or a setting" 2
   echo 'storage: {size: 5Gi}' >>values.yaml
   refuses 'updates to statefulset spec .* are forbidden' follow Upgrade
@@ -230,8 +230,9 @@ upgrade() {
   eventually all_ready
   check_pods_went_down_one_by_one
   parley pool upgrade finish
-  prints '^north north north $' eval 'parley pool status --json | jq -j ".site + \" \""'
   stop_posting
+  follow "Report a bug"
+  prints '"max_connections": 4321' unzip -p n1.zip n1/settings.json
 
   follow "Keep an archive"
   block yaml "Collect metrics" >prometheus.yaml
@@ -249,12 +250,12 @@ add_and_remove_a_node() {
   echo 'nodes: 4' >>values.yaml
   follow "Change a value or a setting"
   eventually all_ready
-  prints 'n4 +standby' parley pool status
+  eventually prints 'n4 +standby' parley pool status
   follow "Add or remove a node" 2
   sed -i '/^nodes:/d' values.yaml
   follow "Change a value or a setting"
   eventually all_ready
-  refuses NotFound kubectl get pod parley-4
+  eventually refuses NotFound kubectl get pod parley-4
   stop_posting
 }
 
