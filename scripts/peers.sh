@@ -7,7 +7,7 @@ mkdir -p "$bin"
 
 # need PACKAGE... installs Debian packages, unless they are there.
 need() {
-  dpkg-query -W "$@" >/dev/null 2>&1 || apt_install --no-install-recommends "$@"
+  dpkg-query -W "$@" >/dev/null 2>&1 || apt_install --no-install-recommends --no-upgrade "$@"
 }
 
 # unpack PACKAGE DIR puts the files of a Debian package into $bin/DIR, without installing it.
@@ -225,6 +225,48 @@ step_compose() {
   on_machines compose.sh package image
 }
 
+need_helm() {
+  PATH=$bin/helm/bin:$PATH
+  if [[ $(helm version --short 2>/dev/null) != v4.* ]]; then
+    have micromamba || not_tried "install Helm 4, or micromamba, which gets it from conda-forge"
+    micromamba create -q -y -p "$bin/helm" -c conda-forge kubernetes-helm=4
+    hash -r # the shell may remember an older Helm
+  fi
+}
+
+# Helm renders the chart as the generator of kubernetes.yaml does.
+step_helm() {
+  need_helm
+  run_tests ./cmd/packaging 'TestHelm$' -helm helm -v
+}
+
+# The guide for Kubernetes runs on a cluster with a real kubelet. Debian has no package of Kubernetes.
+step_kubernetes() {
+  local tools=$bin/kubernetes package dist=$bin/kubernetes-dist
+  [ "$(id -u)" = 0 ] || not_tried "a kubelet needs root"
+  need_helm
+  if [ ! -x "$tools/bin/kubelet" ]; then
+    have micromamba || not_tried "install micromamba, which gets Kubernetes from conda-forge"
+    micromamba create -q -y -p "$tools" -c conda-forge etcd coredns kubernetes-{server,node,client}=1.34
+  fi
+  need libnftables1 libedit2 libseccomp2 iproute2 umoci skopeo gcc libc6-dev curl jq openssl unzip
+  for package in containerd runc containernetworking-plugins nftables prometheus; do
+    unpack $package kubernetes # installed, they would bring services, or replace the programs of Docker
+  done
+  ln -sf "$(command -v helm)" "$tools/bin/"
+
+  rm -rf "$dist"
+  make --no-print-directory image DIST="$dist/new" BIN="$bin"
+  cp "$bin/static/parley" "$dist/new/"
+  VERSION=$(cmd/packaging/version.sh) cmd/packaging/chart.sh "$dist/new"
+  build_release "$previous_release"
+  cp -r "$bin/static" "$dist/old"
+  cp "$bin/released/$previous_release" "$dist/old/parley"
+  VERSION=previous cmd/packaging/image.sh "$dist/old" "$dist/old" "$GO"
+  git show "$previous_release:cmd/packaging/kubernetes.yaml" >"$dist/old/kubernetes.yaml"
+  "$PWD/scripts/machines/kubernetes.sh" "$tools" "$dist"
+}
+
 # A pool of each release is upgraded while clients post.
 step_upgrade() {
   local release
@@ -235,4 +277,5 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi csharp image systemd timer compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi csharp image systemd timer compose helm \
+kubernetes upgrade" "$@"
