@@ -2,12 +2,14 @@ package packaging
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"text/template"
@@ -36,9 +38,11 @@ const manifestHeader = `# A pool of three nodes, for Kubernetes 1.31 or later; s
 // helmFunctions are the functions of Helm that the chart uses. With them, the manifest is generated and checked
 // without Helm. TestHelm shows that the result is the same.
 var helmFunctions = template.FuncMap{
-	"add1":  func(n int) int { return n + 1 },
-	"int":   func(n int) int { return n },
-	"until": func(n int) int { return n }, // range counts up to a number
+	"add1":      func(n int) int { return n + 1 },
+	"int":       func(n int) int { return n },
+	"until":     func(n int) int { return n }, // range counts up to a number
+	"fail":      func(message string) (string, error) { return "", errors.New(message) },
+	"regexFind": func(pattern, text string) string { return regexp.MustCompile(pattern).FindString(text) },
 	"toJson": func(value any) (string, error) {
 		text, err := json.Marshal(value)
 		return string(text), err
@@ -70,25 +74,43 @@ func parseYAML[T any](t *testing.T, text string) (value T) {
 // render returns the chart's objects. Each key of the YAML text values replaces the whole default.
 func render(t *testing.T, values string) string {
 	t.Helper()
+	manifest, err := renderUpgrade(t, values, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return manifest
+}
+
+// renderUpgrade is render for a cluster that contains the StatefulSet installed, which is YAML text too.
+func renderUpgrade(t *testing.T, values, installed string) (string, error) {
+	t.Helper()
+	cluster := template.FuncMap{"lookup": func(...string) any { return parseYAML[any](t, installed) }}
 	merged := parseYAML[map[string]any](t, readFile(t, chartDir+"/values.yaml"))
 	maps.Copy(merged, parseYAML[map[string]any](t, values))
-	data := map[string]any{"Values": merged, "Chart": parseYAML[chartFile](t, readFile(t, chartDir+"/Chart.yaml"))}
+	data := map[string]any{
+		"Values":  merged,
+		"Chart":   parseYAML[chartFile](t, readFile(t, chartDir+"/Chart.yaml")),
+		"Release": map[string]string{"Namespace": "default"},
+	}
 	files, err := filepath.Glob(chartDir + "/templates/*.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
 	for _, file := range files {
-		parsed, err := template.New(file).Option("missingkey=error").Funcs(helmFunctions).Parse(readFile(t, file))
-		if err != nil {
+		parsed := template.New(file).Option("missingkey=error").Funcs(helmFunctions).Funcs(cluster)
+		if _, err := parsed.Parse(readFile(t, file)); err != nil {
 			t.Fatal(err)
 		}
-		out.WriteString("---\n")
-		if err := parsed.Execute(&out, data); err != nil {
-			t.Fatal(err)
+		var objects strings.Builder
+		if err := parsed.Execute(&objects, data); err != nil {
+			return "", err
+		}
+		if objects.Len() > 0 {
+			out.WriteString("---\n" + objects.String())
 		}
 	}
-	return out.String()
+	return out.String(), nil
 }
 
 func TestManifestFollowsTheChart(t *testing.T) {
@@ -133,7 +155,7 @@ func TestHelm(t *testing.T) {
 	}
 
 	chart := pack(parseYAML[chartFile](t, readFile(t, chartDir+"/Chart.yaml")).Version)
-	for _, values := range []string{"", allValues} {
+	for _, values := range []string{"", allValues, "publicUrl: https://chat.example.com:8443"} {
 		if out, err := run("lint", chart, values); err != nil {
 			t.Errorf("%v: %s", err, out)
 		}

@@ -126,3 +126,33 @@ func TestValuesReachTheObjects(t *testing.T) {
 		"Service/parley metadata annotations":                       `{example.com/note: "a: #b"}`,
 	})
 }
+
+func TestServiceListensOnThePortOfThePublicURL(t *testing.T) {
+	for url, port := range map[string]string{
+		"https://chat.example.com/":       "443",
+		"https://chat2.example.com:8443/": "8443",
+		"https://[2001:db8::1]":           "443",
+		"https://chat.example.com:15012":  "null", // the service has this port already
+	} {
+		checkFields(t, render(t, "publicUrl: "+url), map[string]string{"Service/parley spec ports public port": port})
+	}
+}
+
+func TestChartRefusesValuesThatStopPods(t *testing.T) {
+	digest := "sha256:" + strings.Repeat("a", 64)
+	for _, test := range []struct{ values, refusal string }{
+		{"nodes: 6", ""},
+		{"nodes: 4", ""},
+		{"nodes: 3", "the pool has 5 pods, but the value nodes is 3"},
+		{"image: {repository: 'example.com:5000/parley', tag: '0.7.0@" + digest + "'}\nnodes: 5", ""},
+		{"image: {repository: 'example.com:5000/parley:0.7.0', tag: ''}", "move that to image.tag"},
+		{"image: {repository: 'parley@" + digest + "', tag: ''}", "move that to image.tag"},
+		{"image: {repository: parley, tag: '" + digest + "'}", "image.tag must be"},
+		{"image: {repository: parley, tag: 0.7.0+1}", "image.tag must be"},
+	} {
+		_, err := renderUpgrade(t, test.values, "spec: {replicas: 5}")
+		if (err != nil) != (test.refusal != "") || err != nil && !strings.Contains(err.Error(), test.refusal) {
+			t.Errorf("%s: got %v, want %q", test.values, err, test.refusal)
+		}
+	}
+}

@@ -3,14 +3,15 @@
 
 image:
   repository: example.invalid/parley # your copy of the image, which is in no public registry
-  tag: "" # empty: the version of the chart
+  tag: "" # TAG or TAG@sha256:DIGEST. Empty: the chart's appVersion
 imagePullSecrets: [] # such as [{name: registry}]
 
 # The pods parley-1, parley-2, … run the nodes n1, n2, …, whose files are in the secrets parley-n1, parley-n2, ….
-# Before you change the number, run `parley pool add` or `parley pool remove`.
+# Before you change the number, run `parley pool add` or `parley pool remove`: a lower number stops a pod at once.
+# With fewer than three nodes, nobody can post while a pod is down.
 nodes: 3
 
-# No two pods run on machines with the same value of this label. Empty, for a trial: pods may share a machine.
+# No two pods run on machines with the same value of this label. For a trial on one machine, set it to "".
 spreadBy: kubernetes.io/hostname
 
 resources:
@@ -27,7 +28,7 @@ archive:
 metrics:
   tokenSha256: "" # the SHA-256 of Prometheus's token. If set, each pod serves metrics on port 15015
 
-# The address that users open, such as https://chat.example.com. If set, the service also has the port 443.
+# The address that users open, such as https://chat.example.com. If set, the service also listens on its port.
 publicUrl: ""
 
 # The service "parley", for clients.

@@ -28,6 +28,9 @@ spec:
   ports:
     - {name: sips, port: 15011}
     - {name: https, port: 15012}
-    {{- if .Values.publicUrl }}
-    - {name: public, port: 443, targetPort: 15012}
+    {{- with .Values.publicUrl }}
+    {{- $port := or (regexFind ":[0-9]+/?$" . | regexFind "[0-9]+") "443" }}
+    {{- if ne $port "15012" }}
+    - {name: public, port: {{ $port }}, targetPort: 15012}
+    {{- end }}
     {{- end }}
