@@ -15,7 +15,8 @@ project=$PWD tools=$1
 machine=192.0.2.1 pod_network=198.51.100.0/24 service_network=203.0.113.0/25 balancer=203.0.113.200
 
 if [ $$ != 1 ] || [ -z "${CLUSTER_DIR:-}" ]; then
-  [[ ! $project:$tools =~ (^|:)/(var/lib|var/log|run)/ ]] || not_tried "the cluster hides /var/lib, /var/log and /run"
+  [[ ! $project:$tools:${TMPDIR:-}/ =~ (^|:)/(var/lib|var/log|run)/ ]] ||
+    not_tried "the cluster hides /var/lib, /var/log and /run, so the source, BIN and TMPDIR must be elsewhere"
   isolated=(unshare --net --mount --pid --uts --ipc --fork --kill-child --mount-proc)
   "${isolated[@]}" true || not_tried "this machine allows no namespaces"
   work=$(mktemp -d "${TMPDIR:-/var/tmp}/parley-cluster-XXXXXX")
@@ -166,7 +167,7 @@ oomScoreAdj: 0
 imageGCHighThresholdPercent: 100
 evictionHard: {nodefs.available: 100Mi}
 EOF
-  # These are the times of kubeadm.
+  # DNS answers are cached as long as in a cluster of kubeadm.
   cat >Corefile <<EOF
 . {
   bind $machine

@@ -55,7 +55,7 @@ begin_pool() {
   printf '%s\n' 'spreadBy: ""' 'resources: {requests: {cpu: 100m, memory: 256Mi}}' >>values.yaml # one small machine
 }
 
-# all_ready [VOTERS] succeeds if Kubernetes and parley find all nodes ready, and three of them vote.
+# all_ready [VOTERS] succeeds if Kubernetes and parley find all nodes ready, and at least VOTERS (3) of them vote.
 all_ready() {
   kubectl get statefulset parley --output json | jq -e '.status.readyReplicas == .spec.replicas' &&
     kubectl get pods --output json | jq -e 'all(.items[]; .metadata.deletionTimestamp == null)' &&
