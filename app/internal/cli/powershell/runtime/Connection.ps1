@@ -22,7 +22,7 @@ function Connect-Parley {
     The names by which your scripts call the pool and its database. Identities show the first name. Any other name is
     an error, except the host of -Server.
     .PARAMETER Reason
-    Why you make changes. The audit log records it, and a request for four-eyes approval needs it.
+    Why you make changes. A request for four-eyes approval needs it, and the audit log then records it.
     .EXAMPLE
     Connect-Parley https://chat.example.com -TokenFile .\admin.token -PoolName pchat.example.com
     #>
@@ -48,7 +48,7 @@ function Connect-Parley {
         $script:Connection = @{
             Api       = $address.GetLeftPart('Authority') + '/api/v1'
             Secret    = $secret
-            Trust     = $(if ($CAFile) { New-Trust $CAFile })
+            Trust     = New-Trust @(if ($CAFile) { Read-Certificates $CAFile })
             PoolNames = @($PoolName | Where-Object { $_ }) + $address.Host
             Reason    = $Reason
         }
@@ -87,15 +87,20 @@ function ConvertTo-Secret($Token) {
     $secret
 }
 
-function New-Trust([string] $Path) {
+function Read-Certificates([string] $Path) {
     $pem = [IO.File]::ReadAllText((Resolve-File $Path))
-    $authorities = foreach ($block in [regex]::Matches($pem, '-----BEGIN CERTIFICATE-----([^-]+)-----END')) {
+    $blocks = [regex]::Matches($pem, '-----BEGIN CERTIFICATE-----([^-]+)-----END')
+    if (-not $blocks.Count) { throw (New-Failure InvalidArgument "$Path has no certificate in PEM.") }
+    foreach ($block in $blocks) {
         [Security.Cryptography.X509Certificates.X509Certificate2]::new(
             [Convert]::FromBase64String($block.Groups[1].Value))
     }
-    if (-not $authorities) { throw (New-Failure InvalidArgument "$Path has no certificate in PEM.") }
+}
+
+# Returns the check of certificates. Without one, .NET would use that of the process, which scripts often turn off.
+function New-Trust([Security.Cryptography.X509Certificates.X509Certificate2[]] $Authorities) {
     if (-not ('Parley.Trust' -as [type])) { Add-Type -TypeDefinition $TrustSource -ErrorAction Stop }
-    [Parley.Trust]::new([Security.Cryptography.X509Certificates.X509Certificate2[]] $authorities)
+    [Parley.Trust]::new($Authorities)
 }
 
 # Older installations of Windows PowerShell offer only TLS 1.0. The value 0 leaves the choice to the system.

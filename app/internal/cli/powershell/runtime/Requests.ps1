@@ -65,7 +65,7 @@ function Send-Request([string] $Method, [string] $Url, [IO.Stream] $Content, [st
     $request.AllowAutoRedirect = $false
     $request.Timeout = [Threading.Timeout]::Infinite # a removal or an import may read all messages first
     if ($Method -eq 'GET') { $request.Timeout = $request.ReadWriteTimeout }
-    if ($Connection.Trust) { $request.ServerCertificateValidationCallback = $Connection.Trust.Callback }
+    $request.ServerCertificateValidationCallback = $Connection.Trust.Callback
     $request.Headers.Add('Authorization', 'Bearer ' + $Connection.Secret.Password.Trim())
     if ($Method -ne 'GET') { $request.Headers.Add('Idempotency-Key', $Key) }
     try {

@@ -7,6 +7,11 @@ Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret }
 Fails NotConnected { Get-CsPersistentChatRoom }
 Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret -CAFile "$env:WORK/other/ca.pem" }
 Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER_WITH_OTHER_NAME -Token $secret -CAFile $ca }
+# Old scripts and profiles often turn that check off for the whole process.
+Add-Type 'public class Lax { public static System.Net.Security.RemoteCertificateValidationCallback All =
+    delegate { return true; }; }'
+[Net.ServicePointManager]::ServerCertificateValidationCallback = [Lax]::All
+Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret }
 Fails 'https://HOST' { Connect-Parley $env:SERVER.Replace('https', 'http') -Token $secret }
 Connect-Parley $env:SERVER -Token ([pscredential]::new('admin', $secret)) -CAFile $ca
 Same '127.0.0.1\Lobby' (Get-CsPersistentChatRoom).Identity
