@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
@@ -104,14 +106,58 @@ func TestPowerShellKeepsToVersion5(t *testing.T) {
 	newWorkstation(t).run("testdata/powershell/windows.ps1")
 }
 
+// addConversations adds notes, a secret room as an import makes it of direct messages, and a direct conversation,
+// which it returns.
+func (w *workstation) addConversations() event.RoomID {
+	w.parley("category", "set", "General", "--direct-conversations")
+	w.parley("room", "new", holds.DirectPrefix+"ann, bob", "--category", "General", "--privacy", "secret")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	w.pool.Must(w.T, alice, &chat.OpenDirect{Notes: true})
+	return w.pool.Must(w.T, alice, &chat.OpenDirect{With: []event.Principal{"sip:bob@contoso.test"}}).Result.Room
+}
+
+func TestPowerShellExportDisablesNoConversation(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	w.addConversations()
+	w.run("$null = Export-CsPersistentChatData -DBInstance sql.test -AsBytes -DisableExportedNodes")
+	for room := range w.pool.State().Rooms() {
+		if room.Info.Disabled != (room.Info.Name == "Lobby") {
+			t.Errorf("%s is disabled: %v", room.Info.Name, room.Info.Disabled)
+		}
+	}
+}
+
+func TestPowerShellFilesRequestsThatCanBeApproved(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	w.parley("admin", "token", "new", "second", "--roles", "administrator", "--token-file", w.path("pool/second.token"))
+	w.parley("approval", "on")
+	fileAndApprove := func(cmdlet string) {
+		t.Helper()
+		w.run("Connect @{ Reason = 'tidy up' }\nFails '^waits_for_approval' { " + cmdlet + " }")
+		request := fmt.Sprint(w.pool.State().Offset())
+		parley(t, 0, "approval", "approve", request, "--server", w.server, "--credentials", w.path("pool/second.token"))
+	}
+
+	fileAndApprove("Remove-CsPersistentChatMessage Lobby -UserUri bob -ReplaceMessage Withdrawn")
+	left := w.parley("message", "get", "Lobby")
+	if strings.Count(left, "Withdrawn") != 1 || strings.Count(left, "hello from") != 1 {
+		t.Errorf("want one message replaced, and one left:\n%s", left)
+	}
+	fileAndApprove("Get-CsPersistentChatRoom | Remove-CsPersistentChatRoom")
+	if _, exists := w.pool.State().RoomByName("Lobby"); exists {
+		t.Error("the room is not removed")
+	}
+}
+
 func TestPowerShellGuards(t *testing.T) {
 	suite.Long(t)
 	needPrograms(t, "pwsh")
 	w := newWorkstation(t)
-	w.parley("category", "set", "General", "--direct-conversations")
-	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
-	w.pool.Must(t, alice, &chat.OpenDirect{Notes: true})
-	direct := w.pool.Must(t, alice, &chat.OpenDirect{With: []event.Principal{"sip:bob@contoso.test"}}).Result.Room
+	direct := w.addConversations()
 	w.parley("admin", "token", "new", "second", "--roles", "administrator")
 	w.parley("approval", "on")
 	before := w.pool.State().Offset()

@@ -141,7 +141,7 @@ var Cmdlets = []Cmdlet{
 			"DBName":               ignored("string", "a pool has one audit log"),
 			"FileName":             handled("string", "the file to write, in parley's format for exports"),
 			"AsBytes":              handled("switch", "return the export as an array of bytes"),
-			"DisableExportedNodes": handled("switch", "disable the exported rooms when the export is complete")}},
+			"DisableExportedNodes": handled("switch", "disable the exported chat rooms when the export is complete")}},
 	{Name: "Import-CsPersistentChatData", Command: "data import", required: "DBInstance FileName ByteInput",
 		params: "DBInstance FileName ByteInput Report", piped: "ByteInput", run: "Import-Data",
 		sets: []set{{"FileName", "FileName"}, {"ByteInput", "ByteInput"}},

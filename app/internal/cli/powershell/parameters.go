@@ -53,7 +53,8 @@ var commonUses = map[string]use{
 // force is the use of -Force if the command does not send it.
 var force = handled("switch", "do not ask for confirmation")
 
-// limit is for a value that the server stores with a warning, but does not act on. A script would overlook that.
+// limit has the pattern of the values that the server acts on. The server stores other values with a warning, which a
+// script would overlook, so the cmdlet refuses them.
 type limit struct{ Pattern, Why string }
 
 var limits = map[string]*limit{
@@ -62,7 +63,7 @@ var limits = map[string]*limit{
 		"parley runs no .NET adapter, and has only Microsoft's XML format here; `parley feed set` has others"},
 }
 
-// helps replace those of options that are written for a shell.
+// helps has the help texts of parameters whose option's text fits only the command line.
 var helps = map[string]string{
 	"StartDate":           "only messages posted at this local time or later",
 	"EndDate":             "only messages posted until this local time; a text without a time includes that day",
@@ -163,7 +164,7 @@ func (p parameter) withOption(verb *verbs.Verb, o *verbs.Option) (parameter, err
 	case o.Kind == verbs.List:
 		p.help = "the " + p.help + ": @{Add=...}, @{Remove=...}, or a whole list"
 	case p.name == "Filter" && verb.Words == "room get":
-		p.help += ", or that pass one comparison, such as {Name -like 'Sales*'}"
+		p.help = "only rooms with this text in their name, or that pass one comparison, such as {Name -like 'Sales*'}"
 	}
 	if verb.Arg == verbs.Fresh && p.Kind != "text" {
 		p.Default = o.Default

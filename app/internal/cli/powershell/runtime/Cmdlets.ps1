@@ -87,22 +87,21 @@ function Send-Change($Cmdlet, [string] $Target, [string] $Method, [string] $Path
 
 function Get-Objects($Cmdlet, $Request, [hashtable] $Values) {
     $query = (ConvertTo-Message $Request $Values).Query
-    $path = $Request.Path
     if ($Request.Parameters.AsObject) { $query.as_object = $true }
-    if ($Values['Identity'] -and $Request.Parameters.Identity.Role -eq 'argument') {
-        $path += '/{}'
-        $query = @{ in_path = Resolve-Identity $Request.Type $Values['Identity']; as_object = $query.as_object }
-    } elseif ($Request.Type -eq 'room') {
-        $query.direct = $false # an old pipeline must not reach direct conversations and notes
-    }
-
-    $test = ConvertTo-Test $Request.Type $query.filter
-    if ($Values['Filter'] -and $Request.Parameters.Filter.Role -eq 'handled') {
-        $test = @{ Property = 'Identity'; Operator = 'like'; Text = $Values['Filter'] }
-    }
+    $test = ConvertTo-Test $Request $Values
+    if ($test) { 'filter', 'search_description' | ForEach-Object { $query.Remove($_) } }
     $remaining = $query.result_size
-    if ($test) { 'filter', 'search_description', 'result_size' | ForEach-Object { $query.Remove($_) } }
-    foreach ($answer in Invoke-Api GET $path $query) {
+    if ($test -or $Request.Type -eq 'room') { $query.Remove('result_size') } # not all answers count
+
+    if ($Values['Identity'] -and $Request.Parameters.Identity.Role -eq 'argument') {
+        $query = @{ in_path = Resolve-Identity $Request.Type $Values['Identity']; as_object = $query.as_object }
+        $answers = Invoke-Api GET "$($Request.Path)/{}" $query
+    } elseif ($Request.Type -eq 'room') {
+        $answers = Find-ChatRooms $query
+    } else {
+        $answers = Invoke-Api GET $Request.Path $query
+    }
+    foreach ($answer in $answers) {
         $object = ConvertTo-Object $Request.Type $answer ([bool] $Values['AsObject'])
         if ($test -and -not (Test-Object $object $test)) { continue }
         if ($null -ne $remaining -and $remaining-- -le 0) { break }
@@ -149,15 +148,28 @@ function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
     $null = Send-Change $Cmdlet $target $Request.Method $Request.Path $message
 }
 
-# Returns the message for the changed properties of an instance, and for the parameters, which come first.
+# Returns the message for the changed properties of an instance, and for the parameters, which win over them.
 function Join-Changes($Request, [hashtable] $Values, [hashtable] $Changes, [bool] $AsObject) {
     Assert-Parameters $Request $Changes
     $body = (ConvertTo-Message $Request ($Changes + @{ AsObject = $AsObject })).Body
     $message = ConvertTo-Message $Request $Values
     foreach ($key in $body.Keys) {
-        if (-not $message.Body.ContainsKey($key)) { $message.Body[$key] = $body[$key] }
+        if (-not $message.Body.ContainsKey($key)) {
+            $message.Body[$key] = $body[$key]
+        } elseif ($body[$key] -is [hashtable]) {
+            $message.Body[$key] = Join-ListChanges $body[$key] $message.Body[$key]
+        }
     }
     $message
+}
+
+function Join-ListChanges([hashtable] $First, [hashtable] $Second) {
+    if ($Second.ContainsKey('set')) { return $Second }
+    $removed = @($First['remove'] | Where-Object { $Second['add'] -notcontains $_ }) + $Second['remove']
+    @{
+        add    = [string[]] @(@($First['add']) + $Second['add'] | Where-Object { $_ })
+        remove = [string[]] @($removed | Where-Object { $_ })
+    }
 }
 
 # Stores what a script has changed in a room, a category or an add-in. The other properties are not sent, so an old
@@ -203,7 +215,14 @@ function Save-Settings($Cmdlet, $Request, [hashtable] $Values) {
 function Remove-Settings($Cmdlet, $Request, [hashtable] $Values) {
     $stored = Invoke-Api GET $Request.Path @{ in_path = Resolve-Scope $Values['Identity'] }
     if ($Request.Type -eq 'policy' -and $stored.identity -eq 'global') {
-        Write-Warning 'By default, the global policy of parley allows chat. To forbid chat, set that policy.'
+        # Microsoft's default forbids chat, and parley's allows it. A reset must not let everybody in.
+        if (-not $stored.enable_persistent_chat) {
+            $reset = @{ Query = @{ in_path = 'global' }; Body = @{ description = '' } }
+            $null = Send-Change $Cmdlet $Values['Identity'] PATCH $Request.Path $reset
+            return
+        }
+        Write-Warning ('The global policy still allows chat. To forbid chat, run ' +
+            'Set-CsPersistentChatPolicy -EnablePersistentChat $false.')
     }
     if (-not $stored.revision) { return }
     if (-not $Values['Force'] -and ($stored.granted -or $stored.granted_groups -or $stored.granted_units)) {

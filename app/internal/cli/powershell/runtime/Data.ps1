@@ -28,14 +28,18 @@ function Export-Data($Cmdlet, $Request, [hashtable] $Values) {
     $lacking = @($export.Header.omitted.PSObject.Properties.Name) + $(if ($export.Header.walls) { 'barriers' })
     $lacking = @($lacking | Where-Object { $_ })
     if ($lacking) { Write-Warning "The pool has things that an export does not carry: $($lacking -join ', ')." }
-    if ($Values['DisableExportedNodes']) {
-        foreach ($room in $export.Rooms) {
-            $null = Invoke-Api PATCH '/rooms/{}' @{ in_path = $room; reason = $Connection.Reason } @{ disabled = $true }
-        }
-    }
+    if ($Values['DisableExportedNodes']) { Disable-Rooms $export.Rooms }
     Write-Report $Values 'Export' ([pscustomobject] @{
             Pool = $export.Header.domain; AsOf = $export.Header.at; Rows = $export.Rows; Rooms = $export.Rooms.Count
         })
+}
+
+function Disable-Rooms([string[]] $Ids) {
+    $chatRooms = @{}
+    Find-ChatRooms @{} | ForEach-Object { $chatRooms[$_.id] = $true }
+    foreach ($id in $Ids.Where({ $chatRooms[$_] })) {
+        $null = Invoke-Api PATCH '/rooms/{}' @{ in_path = $id; reason = $Connection.Reason } @{ disabled = $true }
+    }
 }
 
 function Save-Response($Response, [string] $Path) {

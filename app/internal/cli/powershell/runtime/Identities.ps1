@@ -20,10 +20,20 @@ function Find-Named($Type, [string] $Identity) {
         if (-not $found) { Assert-PoolName $pool }
     }
     $found = Invoke-Api GET "$($Type.Path)/{}" @{ in_path = $asked }
-    if ($found.direct) {
+    if (Test-Conversation $found) {
         throw (New-Failure not_found "'$Identity' is a direct conversation or a person's notes, not a chat room.")
     }
     $found
+}
+
+# Returns whether a room is a direct conversation or a person's notes. An import can leave one as a secret room.
+function Test-Conversation($Room) {
+    $Room.direct -or ($Room.privacy -eq 'secret' -and $Room.name -clike 'Direct: *' -and -not $Room.managers)
+}
+
+# Returns the answers for the rooms that a query finds. An old pipeline must not reach direct conversations and notes.
+function Find-ChatRooms([hashtable] $Query) {
+    Invoke-Api GET '/rooms' ($Query + @{ direct = $false }) | Where-Object { -not (Test-Conversation $_) }
 }
 
 # Returns a scope as the admin API writes it.
@@ -41,13 +51,15 @@ function Resolve-Endpoint([string] $Identity) {
     if ($named.Count -eq 1 -and -not $Identity.Contains('@')) { $named[0].endpoint } else { $Identity }
 }
 
-# Returns the addresses for a display name, in which * is a wildcard. Without a match, the server reads the text.
-function Resolve-DisplayName([string] $Name) {
+# Returns the addresses for a display name. Without a match, the server reads the text.
+function Resolve-DisplayName([string] $Name, [switch] $Wildcards) {
     if ($Name -match '[@=:]' -or -not $Name.Trim(' *')) { return $Name }
-    $pattern = '^' + [regex]::Escape($Name).Replace('\*', '.*') + '$'
+    $pattern = '^' + [regex]::Escape($Name) + '$'
+    $isPattern = $Wildcards -and $Name.Contains('*')
+    if ($isPattern) { $pattern = $pattern.Replace('\*', '.*') }
     $users = @(Invoke-Api GET '/users' @{ filter = $Name.Replace('*', ' ') } |
             Where-Object { $_.display_name -match $pattern } | ForEach-Object { $_.user })
-    if ($users.Count -gt 1 -and -not $Name.Contains('*')) {
+    if ($users.Count -gt 1 -and -not $isPattern) {
         throw (New-Failure InvalidArgument "'$Name' can mean $($users -join ' or '). Use the address.")
     }
     if ($users) { $users } else { $Name }
@@ -69,7 +81,7 @@ function Resolve-Grantee($Who) {
     if ($name.Contains('\')) {
         throw (New-Failure NotSupported "parley has no logon names such as '$name'. Use the SIP address.")
     }
-    Resolve-DisplayName $name | ForEach-Object { @{ Field = 'users'; Name = $_ } }
+    Resolve-DisplayName $name -Wildcards | ForEach-Object { @{ Field = 'users'; Name = $_ } }
 }
 
 function Format-Identity($Type, [string] $Name) {

@@ -98,23 +98,41 @@ function ConvertTo-ListChange($Value, [bool] $AsObject) {
     $change
 }
 
-# Reads a filter such as {Name -like 'Sales*'}, and returns a test for objects. It returns nothing for plain words.
-function ConvertTo-Test([string] $TypeName, [string] $Filter) {
-    if ($Filter -notmatch '\s-(eq|ne|like|notlike|match|and|or|gt|ge|lt|le|contains|in)\s') { return }
-    $form = '^\s*(\w+)\s+-(eq|ne|like|notlike)\s+(?:"([^"$`]*)"|''([^'']*)''|\$null)\s*$'
-    if ($Filter -notmatch $form -or $Tables.Types.$TypeName.Properties.Name -notcontains $Matches[1]) {
-        throw (New-Failure NotSupported ('-Filter can only compare one property with a text, by -eq, -ne, -like ' +
-                'or -notlike. Use Where-Object.'))
+# Returns the test of objects for -Filter, or nothing if the server applies the filter.
+function ConvertTo-Test($Request, [hashtable] $Values) {
+    $filter = $Values['Filter']
+    if (-not $filter) { return }
+    if ($Request.Parameters.Filter.Role -eq 'handled') {
+        return @{ Properties = 'Identity'; Operator = 'like'; Text = $filter }
     }
-    @{ Property = $Matches[1]; Operator = $Matches[2]; Text = "$($Matches[3])$($Matches[4])" }
+    if ($filter -match '\s-[ci]?(not)?(eq|ne|like|match|and|x?or|gt|ge|lt|le|contains|in)(?![\w-])') {
+        return ConvertFrom-Comparison $Request.Type $filter
+    }
+    if ($Request.Type -ne 'room') { return }
+    # The server would find each word by itself, and so more rooms.
+    if ($filter.Contains('*')) { Write-Warning "* is no wildcard in this -Filter. Use {Name -like 'Sales*'}." }
+    $properties = if ($Values['SearchDescription']) { 'Name', 'Description' } else { 'Name' }
+    @{ Properties = $properties; Operator = 'has'; Text = $filter }
+}
+
+# Returns the test for a filter such as {Name -like 'Sales*'}.
+function ConvertFrom-Comparison([string] $TypeName, [string] $Filter) {
+    $form = '^\s*(\w+)\s+-(eq|ne|like|notlike)\s*(?:"([^"$`]*)"|''([^'']*)''|\$null)\s*$'
+    $comparable = @($Tables.Types.$TypeName.Properties | Where-Object { $_.Kind -ne 'people' })
+    if ($Filter -notmatch $form -or $comparable.Name -notcontains $Matches[1]) {
+        throw (New-Failure NotSupported ('-Filter can only compare one property that is no list with a text, by ' +
+                '-eq, -ne, -like or -notlike. Use Where-Object.'))
+    }
+    @{ Properties = $Matches[1]; Operator = $Matches[2]; Text = "$($Matches[3])$($Matches[4])" }
 }
 
 function Test-Object($Object, $Test) {
-    $value = [string] $Object.($Test.Property)
+    $value = ($Test.Properties | ForEach-Object { $Object.$_ }) -join "`n"
     switch ($Test.Operator) {
         eq { $value -eq $Test.Text }
         ne { $value -ne $Test.Text }
         like { $value -like $Test.Text }
         notlike { $value -notlike $Test.Text }
+        has { $value.IndexOf($Test.Text, [StringComparison]::OrdinalIgnoreCase) -ge 0 }
     }
 }

@@ -1,7 +1,8 @@
 # Direct conversations and notes are left out.
 Same Lobby (Get-CsPersistentChatRoom).Name
 Same '' (Get-CsPersistentChatRoom -Privacy Secret)
-foreach ($name in 'Direct: alice@contoso.test', $env:DIRECT) {
+Same Lobby (Get-CsPersistentChatRoom -ResultSize 1).Name
+foreach ($name in 'Direct: alice@contoso.test', $env:DIRECT, 'Direct: ann, bob') {
     Fails 'direct conversation' { Get-CsPersistentChatRoom $name }
     Fails 'direct conversation' { Set-CsPersistentChatRoom $name -Disabled $true }
     Fails 'direct conversation' { Remove-CsPersistentChatRoom "chat.test\$name" }
@@ -40,6 +41,10 @@ Fails NotSupported { Set-CsPersistentChatPolicy -Tenant (New-Guid) -EnablePersis
 Fails NotSupported { Set-CsPersistentChatComplianceConfiguration -CustomConfiguration '<xsl/>' }
 Fails NotSupported { Set-CsPersistentChatComplianceConfiguration -AdapterType 'Vendor.Adapter, vendor' }
 Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -like 'a*' -or Name -like 'b*' } }
+Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -notmatch 'a' } }
+Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -clike 'L*' } }
+Fails NotSupported { Get-CsPersistentChatRoom -Filter { Members -ne 'sip:bob@contoso.test' } }
+Warns 'no wildcard' { Get-CsPersistentChatRoom -Filter 'Lob*' }
 Fails 'parley test message' { Test-CsPersistentChatMessage chat.test }
 
 # The global settings have their defaults already.

@@ -8,6 +8,8 @@ $filters = @{ Filter = 'sta' }, @{ Filter = 'speech'; SearchDescription = $true 
     @{ Privacy = 'Closed' }, @{ Type = 'Auditorium' }, @{ Invitations = 'False' }, @{ Disabled = $true },
     @{ Filter = { Description -ne $null }; ResultSize = 1 }
 foreach ($filter in $filters) { Same Stage (Get-CsPersistentChatRoom @filter).Name }
+Same '' (Get-CsPersistentChatRoom -Filter 'ge sta')
+Same '' (Get-CsPersistentChatRoom -Filter speech)
 Same Lobby (Get-CsPersistentChatRoom -ResultSize 1).Name
 Same '' (Get-CsPersistentChatRoom -ResultSize 0)
 Same '' (Get-CsPersistentChatRoom -ChatContentExceedsMB 1)
@@ -26,6 +28,9 @@ Same 'Talks|False|sip:alice@contoso.test|sip:bob@contoso.test' (@($now.Descripti
 $stage.Description = 'Speeches'
 $stage | Set-CsPersistentChatRoom
 Same Speeches (Get-CsPersistentChatRoom Stage).Description
+$null = $stage.Members.Remove('sip:bob@contoso.test')
+Set-CsPersistentChatRoom -Instance $stage -Members @{ Add = 'group:Traders' }
+Same 'CN=Traders,DC=contoso,DC=test|sip:alice@contoso.test' ((Get-CsPersistentChatRoom Stage).Members | Sort-Object)
 $stage.ChatRoomUri = 'other'
 Fails 'cannot be changed' { $stage | Set-CsPersistentChatRoom }
 $general = Get-CsPersistentChatCategory General
@@ -72,6 +77,7 @@ Same Tag:staff (New-CsPersistentChatPolicy Staff -EnablePersistentChat $true).Id
 $users = 'nobody', '* Lee', [pscustomobject] @{ SipAddress = 'sip:bob@contoso.test' }
 $granted = $users | Grant-CsPersistentChatPolicy -PolicyName Staff -PassThru -ErrorAction SilentlyContinue
 Same 'sip:alice@contoso.test|sip:bob@contoso.test|staff|staff' ($granted.SipAddress + $granted.PersistentChatPolicy)
+Fails '\* Lee' { Set-CsPersistentChatRoom Lobby -Managers '* Lee' -AsObject }
 Fails 'no logon names' { Grant-CsPersistentChatPolicy contoso\bob Staff }
 Fails NonInteractive { Remove-CsPersistentChatPolicy Staff }
 Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm }
@@ -84,6 +90,14 @@ Same 'there is no room "Lost"|there is no room "Gone"' $Error
 Same 'Lobby|Stage' (Get-CsPersistentChatRoom -Category $general).Name
 Same '' (New-CsPersistentChatEndpoint -SipAddress sip:old@contoso.test -DisplayName 'Old chat')
 Same sip:old@contoso.test (Get-CsPersistentChatEndpoint 'Old chat').SipAddress
+
+# Removing the global policy allows chat for nobody new.
+Set-CsPersistentChatPolicy -EnablePersistentChat $false -Description Closed
+Remove-CsPersistentChatPolicy global -WhatIf
+Same Closed (Get-CsPersistentChatPolicy global).Description
+Remove-CsPersistentChatPolicy global
+Same 'False|' (Get-CsPersistentChatPolicy global | ForEach-Object { $_.EnablePersistentChat, $_.Description })
+Set-CsPersistentChatPolicy -EnablePersistentChat $true
 
 # Exports.
 Set-Location $env:WORK
