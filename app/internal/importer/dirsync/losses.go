@@ -45,8 +45,8 @@ func (c *comparison) askOfDisabled() {
 	c.ask("disabled", text, listed(off), func() { c.holdDisabling(off, empty) })
 }
 
-// askOfForbidden notices a sync after which the policies of groups and units forbid chat to many more accounts. Their
-// tokens would end for good, as if they were disabled.
+// askOfForbidden notices a sync after which the policies of groups and units forbid chat to many more accounts, or to
+// the last administrators. Their tokens would end for good, as if they were disabled.
 func (c *comparison) askOfForbidden() {
 	if !c.before.Policies().HasGroupGrants() {
 		return
@@ -62,11 +62,22 @@ func (c *comparison) askOfForbidden() {
 			forbidden = append(forbidden, it)
 		}
 	}
-	if !tooManyAccountsOf(len(forbidden), chatting) {
+	if tooManyAccountsOf(len(forbidden), chatting) {
+		c.askBeforeForbidding("forbidden", fmt.Sprintf("%d accounts", len(forbidden)), forbidden)
+	}
+	if len(c.after.Administrators(nil, c.Now)) > 0 { // a sync does not know the credentials in configuration files
 		return
 	}
-	text := fmt.Sprintf("with their new groups or units, a policy would forbid chat to %d accounts", len(forbidden))
-	c.ask("forbidden", text, listed(forbidden), func() {
+	administrators := c.before.Administrators(nil, c.Now)
+	isOther := func(it *item) bool { return !slices.Contains(administrators, it.was) }
+	if last := slices.DeleteFunc(slices.Clone(forbidden), isOther); len(last) > 0 {
+		c.askBeforeForbidding("last administrators", "the last accounts with the role administrator", last)
+	}
+}
+
+func (c *comparison) askBeforeForbidding(topic, whom string, forbidden []*item) {
+	text := "with their new groups or units, a policy would forbid chat to " + whom
+	c.ask(topic, text, listed(forbidden), func() {
 		for _, it := range forbidden {
 			// What allowed chat before, and what forbids it afterwards.
 			for _, choice := range []policy.Choice{

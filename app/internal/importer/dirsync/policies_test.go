@@ -7,6 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 )
 
 // newOfficeWithPolicy returns an office of six people, whose group and unit have a policy. The global policy says the
@@ -81,6 +82,32 @@ func TestASyncAsksBeforeAPolicyKeepsManyOut(t *testing.T) {
 				o.wantRun("a policy would forbid chat to 5 accounts", "12345")
 				o.run()
 				o.wantRun("", "")
+			})
+		}
+	}
+}
+
+func TestASyncAsksBeforeAPolicyKeepsTheLastAdministratorOut(t *testing.T) {
+	for name, place := range places {
+		for _, allows := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, " allows ", allows), func(t *testing.T) {
+				o := newOfficeWithPolicy(t, allows)
+				for i := range o.people {
+					place(&o.people[i], allows)
+				}
+				o.run()
+				for i := range 2 {
+					account, _ := o.s.UserByID(event.UserID(id(2, i)))
+					administrator, _ := roles.Of(string(roles.Administrator))
+					o.do(&chat.ChangeAdmin{Admin: account.URI, Roles: administrator})
+				}
+				place(&o.people[0], !allows)
+				o.wantRun("", "12345")
+				place(&o.people[1], !allows)
+				place(&o.people[2], !allows)
+				o.wantRun("the last accounts with the role administrator", "1345")
+				o.run()
+				o.wantRun("", "345")
 			})
 		}
 	}

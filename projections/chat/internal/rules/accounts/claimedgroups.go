@@ -72,6 +72,9 @@ func (d Decider) followClaim(events []event.Draft, user event.Principal, claim c
 	if err != nil {
 		return nil, err
 	}
+	if err := d.claimKeepsAnAdministrator(before, after, user); err != nil {
+		return nil, err
+	}
 	kept := pool.keepOversight(user, after, &claimed.Waiting)
 	return slices.Concat(events, []event.Draft{pool.Draft("", claimed)}, kept, changes), nil
 }

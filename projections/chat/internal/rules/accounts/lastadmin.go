@@ -7,6 +7,7 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 )
 
 // RuleLastAdministrator is the rule that no command of an administrator leaves the pool without one.
@@ -36,6 +37,19 @@ func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
 	const text = "nothing was changed: %s is the last administrator, and nobody could administer the pool " +
 		"afterwards. Make another one first, with `parley admin set ADDRESS --roles-add administrator`"
 	return refusal.Refuse(refusal.CodeConflict, text, before[0]).Breaks(RuleLastAdministrator, before[0])
+}
+
+// claimKeepsAnAdministrator refuses a groups claim by which a policy forbids chat to the last administrator. Leaving
+// such a group waits for an administrator, so the provider could not undo it. Credentials in configuration files do not
+// count, because a sign-in does not know them.
+func (d Decider) claimKeepsAnAdministrator(before, after *state.State, user event.Principal) error {
+	losesChat := before.Enabled(user) && !after.Enabled(user)
+	if !losesChat || !slices.Equal(before.Administrators(nil, d.Env.At), []event.Principal{user}) {
+		return nil
+	}
+	const text = "%s is the last administrator, and the groups from the sign-in service would forbid chat to them: " +
+		"correct the groups there, or make another administrator first"
+	return refusal.Refuse(refusal.CodeConflict, text, user.Address()).Breaks(RuleLastAdministrator, user)
 }
 
 // mayEndAdministrator reports whether an event can take away a role, a token, or the right of an account to sign in.

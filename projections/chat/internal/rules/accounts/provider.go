@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"errors"
 	"slices"
 
 	"parley/internal/rules/chatcmd"
@@ -61,16 +62,20 @@ func (d Decider) ConfirmSignIn(c *chatcmd.ConfirmSignIn) (rules.Decision, error)
 	if err := checkRefreshToken(c.RefreshToken); err != nil {
 		return rules.Decision{}, err
 	}
+	end := &chatcmd.EndProviderSignIns{
+		SignIns: []chatcmd.SignInKey{{User: c.User, ID: string(c.ID)}}, Reason: event.SignOutUnconfirmed,
+	}
 	if d.isOutdated(in.User, c.Groups, in.Offset) {
-		return d.EndProviderSignIns(&chatcmd.EndProviderSignIns{
-			SignIns: []chatcmd.SignInKey{{User: c.User, ID: string(c.ID)}}, Reason: event.SignOutUnconfirmed,
-		})
+		return d.EndProviderSignIns(end)
 	}
 	confirmed := d.Draft("", &event.SignInConfirmed{
 		User: in.User, SignIn: c.ID, Expires: max(min(c.Expires, in.Renewal.Ends), d.Env.At),
 		Lease: c.Lease, RefreshSeconds: c.RefreshSeconds, Secret: event.Secret{Sealed: c.RefreshToken},
 	})
 	events, err := d.followClaim(nil, in.User, c.Groups, false)
+	if refused, ok := errors.AsType[*refusal.Refusal](err); ok && refused.Rule == RuleLastAdministrator {
+		return d.EndProviderSignIns(end)
+	}
 	return rules.Decision{Events: append(events, confirmed)}, err
 }
 
