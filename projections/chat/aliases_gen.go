@@ -1644,7 +1644,7 @@ func (s *State) HasDirectoryPicture(user event.Principal) bool {
 	return s.state.HasDirectoryPicture(user)
 }
 
-// HasGuests reports whether the pool has, or has ever had, a guest.
+// HasGuests reports whether the pool has the group of guests, which stays after the last guest.
 func (s *State) HasGuests() bool {
 	return s.state.HasGuests()
 }

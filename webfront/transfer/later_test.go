@@ -68,6 +68,28 @@ func TestTheGrantsOfGroupsAndUnitsAreImported(t *testing.T) {
 	}
 }
 
+func TestThePolicyOfGuestsIsImportedWithoutGuests(t *testing.T) {
+	from, to := newFirm(t), firm{later(t), t}
+	town(t, from.Pool, 0)
+	const gus = "sip:gus@guest.test"
+	guest := event.UserInfo{Enabled: true, GuestUntil: to.State().At() + event.Time(365*24*time.Hour)}
+	from.do(&chat.CreateUser{User: gus, Info: guest})
+	from.do(&chat.SetPolicy{Scope: "user:off", Create: true})
+	from.do(&chat.GrantPolicy{Scope: "user:off", GroupsAndUnits: []event.Principal{chat.AllGuests}})
+	from.do(&chat.RemoveUser{User: gus})
+
+	to.load(file(export(t, from.Pool, transfer.Selection{})))
+	to.do(&chat.CreateUser{User: "sip:gina@guest.test", Info: guest})
+	if to.State().Enabled("sip:gina@guest.test") {
+		t.Error("the first guest may chat")
+	}
+	for category := range to.State().Categories() {
+		if !slices.Contains(category.Info.Denied, chat.AllGuests) {
+			t.Errorf("category %s does not deny guests", category.Info.Name)
+		}
+	}
+}
+
 func TestRemovedObjectsStayRemoved(t *testing.T) {
 	from, f := newFirm(t), firm{later(t), t}
 	town(t, from.Pool, 0)

@@ -12,7 +12,7 @@ import (
 // it is a guest category. So the rule of rights, past access and the verifier need no case for guests. Package
 // rules/guests keeps accounts, group and categories in step.
 
-// GuestGroup is the id of the group of all guests. A pool gets the group with its first guest.
+// GuestGroup is the id of the group of all guests. A pool gets the group with its first guest or their policy.
 const GuestGroup event.GroupID = "6e57a1c2-93d4-4f0b-8a65-0c1d7be4f319"
 
 // AllGuests is GuestGroup as a principal.
@@ -21,7 +21,7 @@ const AllGuests = event.Principal("group:" + GuestGroup)
 // RuleGuestConversation is the rule that a direct conversation with a guest needs a shared room.
 const RuleGuestConversation = "G4"
 
-// HasGuests reports whether the pool has, or has ever had, a guest.
+// HasGuests reports whether the pool has the group of guests, which stays after the last guest.
 func (s *State) HasGuests() bool { return s.Uses(event.Format07) && s.Dir.Group(GuestGroup) != nil }
 
 // IsGuest reports whether an account is that of a guest, even if the guest's access has ended.

@@ -146,9 +146,6 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 	case exportformat.RowGrant:
 		// Users come first, so that an import does not sign out those who are exempt from the policy of a group.
 		grants := slices.AppendSeq(slices.Collect(book.Grants()), book.GroupGrants())
-		if len(s.Guests()) == 0 { // only a guest's row makes their group in the importing pool
-			grants = slices.DeleteFunc(grants, func(g policy.Grant) bool { return g.User == chat.AllGuests })
-		}
 		return putAll(e.w, kind, slices.Values(grants), func(g policy.Grant) any {
 			return exportformat.Grant{Row: exportformat.RowGrant, User: g.User, Scope: g.Scope}
 		})

@@ -272,7 +272,7 @@ func checkGrantee(s *chat.State, grantee event.Principal) error {
 		return chat.Refuse(chat.CodeNotFound, "there is no user %s", grantee).About(grantee)
 	case isUser:
 		return nil
-	case !s.Directory().Exists(grantee):
+	case !s.Directory().Exists(grantee) && grantee != chat.AllGuests: // the grant creates that group
 		return chat.Refuse(chat.CodeNotFound, "there is no group or unit %s", grantee).About(grantee)
 	}
 	return s.CheckFormat(&event.PolicyGranted{GroupsAndUnits: []event.Principal{grantee}})

@@ -63,6 +63,8 @@ func concernsGuests(s *state.State, e event.Event) bool {
 		return checkGroup(s, v.Group, v.Added) != nil
 	case *event.GroupRemoved:
 		return v.Group == state.GuestGroup
+	case *event.PolicyGranted:
+		return needsGuestGroup(s, v)
 	case *event.CategoryChanged:
 		return v.Info.Guests
 	case *event.RoomCreated:
@@ -71,6 +73,11 @@ func concernsGuests(s *state.State, e event.Event) bool {
 		return isGuestCategory(s, v.Info.Category)
 	}
 	return false
+}
+
+// needsGuestGroup reports whether guests get a policy before the pool has any, as from an import.
+func needsGuestGroup(s *state.State, granted *event.PolicyGranted) bool {
+	return !s.HasGuests() && slices.Contains(granted.GroupsAndUnits, state.AllGuests)
 }
 
 func isGuestCategory(s *state.State, id event.CategoryID) bool {
@@ -93,6 +100,11 @@ func (r *replay) add(events ...event.Draft) error {
 func (r *replay) follow(e event.Draft) error {
 	if created, ok := e.Event.(*event.UserCreated); ok && created.Info.GuestUntil != 0 {
 		return r.createGuest(created)
+	}
+	if granted, ok := e.Event.(*event.PolicyGranted); ok && needsGuestGroup(r.now, granted) {
+		if err := r.createGroup(); err != nil {
+			return err
+		}
 	}
 	if err := r.checkDirectoryChange(e.Event); err != nil {
 		return err

@@ -144,8 +144,9 @@ func (d Decider) GrantPolicy(c *GrantPolicy) (rules.Decision, error) {
 	}
 	for i, p := range c.GroupsAndUnits {
 		_, isUnit := p.Unit()
+		isKnown := d.State.Dir.Exists(p) || p == state.AllGuests // WithGuests creates that group
 		switch {
-		case !isUnit && !directory.IsGroup(p) || !d.State.Dir.Exists(p):
+		case !isUnit && !directory.IsGroup(p) || !isKnown:
 			bad.Add(len(c.Users)+i, refusal.Refuse(refusal.CodeNotFound, "there is no group or unit %q", p).About(p))
 		case d.State.Book.Granted(p) != c.Scope:
 			groupsAndUnits = append(groupsAndUnits, p)
