@@ -16,6 +16,7 @@ var libraries = map[string]string{
 	"github.com/klauspost/compress/s2":              "log/event imports it; the linker keeps only its init",
 	"golang.org/x/mod/semver":                       "log/event compares the versions of formats",
 	"golang.org/x/text/unicode/norm":                "names of files and people",
+	"golang.org/x/text/unicode/rangetable":          "the characters that quoted texts in archives escape",
 	"golang.org/x/text/encoding/charmap":            "RTF texts, and names in zip files",
 	"golang.org/x/text/encoding/unicode":            "RTF texts, and key files of Windows",
 	"golang.org/x/text/encoding/unicode/utf32":      "key files of PowerShell",

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/compliance"
+	"parley/internal/text/stablequote"
 	"parley/log/event"
 )
 
@@ -181,7 +182,7 @@ func asked(v *event.HistoryRead) string {
 }
 
 func searched(v *event.MessageSearched, erased bool) string {
-	text := fmt.Sprintf("%q", v.Query.Text)
+	text := stablequote.Quote(v.Query.Text)
 	if erased {
 		text = "(erased)"
 	}
@@ -253,7 +254,7 @@ func removed(v *event.MessagesRemoved) string {
 		return out + " replaced by (erased)"
 	}
 	if v.Replaced {
-		return fmt.Sprintf("%s replaced by %q", out, v.Text)
+		return out + " replaced by " + stablequote.Quote(v.Text)
 	}
 	return out + " removed"
 }

@@ -3,6 +3,8 @@ package event
 import (
 	"fmt"
 	"slices"
+
+	"parley/internal/text/stablequote"
 )
 
 // HoldInfo says which messages a legal hold keeps. Empty fields do not restrict it. Since format 0.4, Authors can also
@@ -151,7 +153,7 @@ func (e *MessagesPurged) Text() string {
 		if k := &e.Keeps[i]; k.Days > 0 {
 			out += fmt.Sprintf(" but those kept for at least %d days", k.Days)
 		} else if k.Hold != last {
-			out += fmt.Sprintf(" but those under legal hold %q", k.Hold)
+			out += " but those under legal hold " + stablequote.Quote(k.Hold)
 			last = k.Hold
 		}
 	}

@@ -157,7 +157,7 @@ const pureLibraries set = `google.golang.org/protobuf/... github.com/klauspost/c
 	golang.org/x/mod/semver golang.org/x/mod/sumdb/note golang.org/x/text/unicode/norm golang.org/x/text/encoding/...
 	github.com/dustin/go-humanize github.com/coregx/ahocorasick github.com/mtibben/confusables
 	github.com/kyokomi/emoji/v2 github.com/yuin/goldmark/... github.com/blevesearch/bleve/...
-	github.com/blevesearch/segment`
+	github.com/blevesearch/segment golang.org/x/text/unicode/rangetable`
 
 // impure maps packages and functions of the standard library to the reason why a pure package must not use them.
 var impure = map[set]string{

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/stablequote"
 	"parley/log/event"
 )
 
@@ -220,7 +221,7 @@ func textOf(s string, erased bool) string {
 	if erased {
 		return "(erased)"
 	}
-	return fmt.Sprintf("%q", s)
+	return stablequote.Quote(s)
 }
 
 func removed(v *event.MessagesRemoved) string {

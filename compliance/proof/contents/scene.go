@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/stablequote"
 	"parley/log/event"
 )
 
@@ -210,7 +211,7 @@ func called(name, id string) string {
 	if name == "" {
 		return id
 	}
-	return fmt.Sprintf("%q (%s)", name, id)
+	return fmt.Sprintf("%s (%s)", stablequote.Quote(name), id)
 }
 
 // Describe says in words what is selected, with the names of the moment; "": everything.
