@@ -9,15 +9,15 @@ import (
 	"parley/app/internal/pooldir"
 )
 
-// Entrance has the addresses at which users reach a pool through a host that is no node, such as a load balancer.
-type Entrance struct {
+// LoadBalancer has the addresses at which users reach a pool through a host that is not one of its nodes.
+type LoadBalancer struct {
 	SIPS  string // HOST:PORT; empty if the nodes have no such port
 	HTTPS string
 }
 
-// FindEntrance returns the addresses at the host of server, which is as in Options. It returns nil if server is empty
-// or a node of the directory. Except for the port in server, the host is expected to have the ports of the nodes.
-func FindEntrance(p *pooldir.Pool, server string) (*Entrance, error) {
+// FindLoadBalancer returns the addresses at the host of server, which is as in Options. It returns nil if server is
+// empty or a node of the directory. Except for the port in server, the host is expected to have the ports of the nodes.
+func FindLoadBalancer(p *pooldir.Pool, server string) (*LoadBalancer, error) {
 	if server == "" || nodeName.MatchString(server) {
 		return nil, nil
 	}
@@ -43,14 +43,14 @@ func FindEntrance(p *pooldir.Pool, server string) (*Entrance, error) {
 			listen = cfg.Listen
 		}
 	}
-	entrance := &Entrance{HTTPS: net.JoinHostPort(host, adminPort)}
+	balancer := &LoadBalancer{HTTPS: net.JoinHostPort(host, adminPort)}
 	if listen.Admin != "" {
-		entrance.HTTPS = net.JoinHostPort(host, portOf(listen.HTTPS))
+		balancer.HTTPS = net.JoinHostPort(host, portOf(listen.HTTPS))
 	}
 	if listen.SIPS != "" {
-		entrance.SIPS = net.JoinHostPort(host, portOf(listen.SIPS))
+		balancer.SIPS = net.JoinHostPort(host, portOf(listen.SIPS))
 	}
-	return entrance, nil
+	return balancer, nil
 }
 
 func portOf(address string) string {

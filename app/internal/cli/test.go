@@ -87,19 +87,19 @@ func (a *app) testMessageCmd() *cobra.Command {
 
 // aimTest completes a test from the pool's directory and --server, and reports whether the test uses TLS.
 func (a *app) aimTest(ctx context.Context, t *synthetic.Message, dir *pooldir.Pool, secure bool) (bool, error) {
-	entrance, err := apiclient.FindEntrance(dir, a.Server)
+	balancer, err := apiclient.FindLoadBalancer(dir, a.Server)
 	switch {
 	case err != nil:
 		return false, err
-	case entrance == nil:
+	case balancer == nil:
 		return secure, t.FromDir(ctx, dir, a.Server, secure)
 	case a.Dir == "": // the directory is that of the sandbox
 		return false, errNoSIPAddress
 	case len(t.Targets) > 0:
-	case entrance.SIPS == "":
+	case balancer.SIPS == "":
 		return false, errors.New("the nodes have no listen.sips; give the SIP address with --target HOST:PORT")
 	default:
-		t.Targets, secure = []string{entrance.SIPS}, true
+		t.Targets, secure = []string{balancer.SIPS}, true
 	}
 	return secure, t.FromDir(ctx, dir, "", secure)
 }

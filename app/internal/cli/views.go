@@ -23,7 +23,7 @@ type nodeFlag struct{ name string }
 
 func (f *nodeFlag) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "node", "",
-		"`NODE` that is meant, such as n2, if --server is a load balancer; default: the node that answers")
+		"`NODE` to act on, such as n2, if --server is a load balancer; default: the node that answers")
 }
 
 func (f *nodeFlag) client(a *app) *apiclient.Client {

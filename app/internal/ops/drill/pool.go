@@ -51,7 +51,7 @@ type Pool struct {
 	hosts   []Host // of nodes
 	domain  string
 
-	entrance *apiclient.Entrance // through which all requests and clients go; nil: they go to the nodes
+	balancer *apiclient.LoadBalancer // through which all requests and clients go; nil: they go to the nodes
 
 	name     string // begins the names of all that is made for drills
 	room     string // URI
@@ -78,7 +78,7 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	for _, n := range o.Dir.Nodes {
 		p.nodes = append(p.nodes, event.NodeID(n.ID))
 	}
-	if err := p.chooseEntrance(ctx); err != nil {
+	if err := p.chooseLoadBalancer(ctx); err != nil {
 		return nil, err
 	}
 	if o.Sandbox != nil {
@@ -106,17 +106,17 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	return p, nil
 }
 
-// chooseEntrance lets the drill go through Options.Server, unless all nodes answer at their own addresses. Only there
-// can it try each node with new clients.
-func (p *Pool) chooseEntrance(ctx context.Context) error {
+// chooseLoadBalancer lets the drill go through Options.Server, unless all nodes answer at their own addresses. Only
+// there can it try each node with new clients.
+func (p *Pool) chooseLoadBalancer(ctx context.Context) error {
 	if p.sandbox != nil || p.o.Server == "" || p.reachesAllNodes(ctx) {
 		return nil
 	}
-	entrance, err := apiclient.FindEntrance(p.o.Dir, p.o.Server)
-	if err != nil || entrance == nil {
+	balancer, err := apiclient.FindLoadBalancer(p.o.Dir, p.o.Server)
+	if err != nil || balancer == nil {
 		return err
 	}
-	p.entrance = entrance
+	p.balancer = balancer
 	p.api, err = apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: p.o.Server})
 	return err
 }
@@ -224,7 +224,7 @@ func (p *Pool) until(ctx context.Context, what string, ok func() bool) error {
 
 // node returns a client for one node.
 func (p *Pool) node(id event.NodeID) (*apiclient.Client, error) {
-	if p.entrance != nil {
+	if p.balancer != nil {
 		return p.api.OfNode(id), nil
 	}
 	return apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: string(id)})

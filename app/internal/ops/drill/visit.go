@@ -43,18 +43,18 @@ func (p *Pool) findHosts(ctx context.Context) (hosts []Host, err error) {
 	return hosts, nil
 }
 
-// clientHosts returns where clients connect: to the nodes, or to the entrance, which has no name.
+// clientHosts returns where clients connect: to the nodes, or to the balancer, which has no name.
 func (p *Pool) clientHosts() []Host {
-	if p.entrance != nil {
-		return []Host{{SIP: p.entrance.SIPS, HTTPS: p.entrance.HTTPS}}
+	if p.balancer != nil {
+		return []Host{{SIP: p.balancer.SIPS, HTTPS: p.balancer.HTTPS}}
 	}
 	return p.hosts
 }
 
 // visited says where visitAll goes.
 func (p *Pool) visited() string {
-	if p.entrance != nil {
-		return "through " + p.entrance.HTTPS + " and " + p.entrance.SIPS + " only"
+	if p.balancer != nil {
+		return "through " + p.balancer.HTTPS + " and " + p.balancer.SIPS + " only"
 	}
 	return "on every node"
 }
