@@ -65,7 +65,7 @@ func (a *API) signInRoutes() []core.Route {
 func account(s *chat.State, r *http.Request) (event.Principal, error) {
 	user, err := objects.Address(s, r.PathValue("user"))
 	if _, ok := s.User(user); err == nil && !ok {
-		return "", chat.Refuse(chat.CodeNotFound, "there is no user %s", user).About(user)
+		return "", objects.NoUser(user)
 	}
 	return user, err
 }

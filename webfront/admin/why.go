@@ -37,7 +37,7 @@ func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
 	}
 	user, ok := s.User(p)
 	if !ok {
-		return chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p).InField("user")
+		return objects.NoUser(p).InField("user")
 	}
 	return answer.JSON(w, http.StatusOK, why(s, &room, &user))
 }

@@ -14,6 +14,7 @@ import (
 	"parley/internal/text/addresslist"
 	"parley/internal/text/personname"
 	"parley/internal/text/sheet"
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -310,6 +311,9 @@ func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
 		row.Address = userinput.Bare(value)
 		if many := strings.FieldsFunc(row.Address, func(r rune) bool { return strings.ContainsRune(";, \n\t", r) }); len(many) > 1 && strings.Contains(many[1], "@") {
 			return fmt.Errorf("%q has %d addresses; an account can have only one", value, len(many))
+		}
+		if rest := sipaddr.Rest(row.Address); rest != "" && strings.Contains(row.Address, "@") {
+			return fmt.Errorf("%q has %q after the address", value, rest)
 		}
 	case "id":
 		row.ID = strings.ToLower(strings.Trim(userinput.Bare(value), "{}"))

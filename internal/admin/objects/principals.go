@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/front/access/apart"
 	"parley/internal/text/addresslist"
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -108,6 +109,9 @@ func Principal(s *chat.State, name string) (event.Principal, error) {
 		case group != nil:
 			return event.GroupPrincipal(group.ID), nil
 		}
+		if isLogonName(user) {
+			return "", NoUser(user)
+		}
 		return "", chat.Refuse(chat.CodeNotFound, "there is no user %s and no group %q", user, name).About(user)
 	}
 	if strings.Contains(name, "@") && !strings.Contains(name, "=") && !strings.HasPrefix(Lower(name), "ma-grp:") {
@@ -119,10 +123,28 @@ func Principal(s *chat.State, name string) (event.Principal, error) {
 	return s.ResolvePrincipal(name)
 }
 
+// NoUser returns the refusal of an address that has no account.
+func NoUser(p event.Principal) *chat.Refusal {
+	if !isLogonName(p) {
+		return chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p)
+	}
+	logon, _, _ := strings.Cut(p.Address(), "@")
+	_, name, _ := strings.Cut(logon, `\`)
+	const text = "there is no user %s: parley does not know Windows logon names; use the SIP address, which " +
+		"`parley user get --filter %q` may find, or a group's name without its domain"
+	return chat.Refuse(chat.CodeNotFound, text, logon, name).About(p)
+}
+
+// isLogonName reports whether Address has made a principal of a name such as CONTOSO\carol.
+func isLogonName(p event.Principal) bool {
+	name, _, _ := strings.Cut(p.Address(), "@")
+	return strings.Contains(name, `\`)
+}
+
 // unwrapped returns the address in a text that somebody has pasted, or else the text.
 func unwrapped(s *chat.State, text string) string {
 	person, isWrapped := addresslist.Unwrap(text)
-	if _, known := s.User(event.UserPrincipal(text)); !isWrapped || known || mayBeList(s, text, person) {
+	if _, known := s.User(sipaddr.Principal(text)); !isWrapped || known || mayBeList(s, text, person) {
 		return text
 	}
 	return person.Address
@@ -160,9 +182,10 @@ func Address(s *chat.State, text string) (event.Principal, error) {
 	if name != "" && !strings.Contains(name, "@") {
 		name += "@" + s.Domain()
 	}
-	p := event.UserPrincipal(name)
+	p := sipaddr.Principal(name)
 	user, host, ok := strings.Cut(p.Address(), "@")
-	if !ok || user == "" || host == "" || strings.ContainsAny(p.Address(), " \t\r\n<>\"*:") || strings.Contains(host, "@") {
+	if !ok || user == "" || host == "" || strings.ContainsAny(p.Address(), " \t\r\n<>\"*:;?") ||
+		strings.Contains(host, "@") {
 		return "", chat.Refuse(chat.CodeInvalid, "%q is not an address; write bob or bob@%s", text, s.Domain()).About(p)
 	}
 	if _, known := s.User(p); !known { // earlier versions stored decomposed letters unchanged

@@ -238,7 +238,7 @@ func findUser(s *chat.State, identity string) (chat.User, error) {
 	}
 	u, ok := s.User(p)
 	if !ok {
-		return chat.User{}, chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p)
+		return chat.User{}, NoUser(p)
 	}
 	return u, nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )
@@ -26,6 +27,8 @@ var (
 	fieldName        = regexp.MustCompile(`(?i)^(to|cc|bcc|from|an|von):\s`)
 	bracketedAddress = regexp.MustCompile(`<` + addressWord + `>`)
 	brokenAddress    = regexp.MustCompile(`\.[a-z]{2,}$`)
+	// separatorAfterAddress matches up to a separator that follows an address, and is no part of it.
+	separatorAfterAddress = regexp.MustCompile(`@\S*?(?:[>)\]]\s*[,;]|\s+[,;]|[,;]\s)`)
 
 	errLineBreak = errors.New("a cell has several lines; add a header row with Name and Email")
 	errColumns   = errors.New("it is unclear which column has the name; add a header row with Name and Email")
@@ -80,11 +83,24 @@ func Unwrap(text string) (Person, bool) {
 	if parts := split(trimmed, ';'); len(parts) > 1 && slices.ContainsFunc(parts[1:], hasAddress) {
 		return Person{}, false
 	}
+	if hasEntryAfterAddress(trimmed) {
+		return Person{}, false
+	}
 	people, err := parseEntry(trimmed, func(address string) (string, error) { return withoutScheme(address), nil })
 	if err != nil || len(people) > 1 || strings.Count(people[0].Address, "@") != 1 {
 		return Person{}, false
 	}
 	return people[0], people[0].Address != strings.TrimPrefix(event.FoldName(strings.TrimSpace(text)), "sip:")
+}
+
+// hasEntryAfterAddress reports whether a list goes on after an address. The rest must not pass for a person's name.
+func hasEntryAfterAddress(text string) bool {
+	found := separatorAfterAddress.FindStringIndex(text)
+	if found == nil {
+		return false
+	}
+	separator := strings.LastIndexAny(text[:found[1]], ",;")
+	return !sipaddr.OnlyParameters(text[separator:])
 }
 
 // Bare returns the address that Unwrap finds, or else the text.

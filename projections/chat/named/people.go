@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/sipaddr"
 	"parley/log/event"
 	"parley/projections/internal/people"
 )
@@ -103,9 +104,9 @@ func (n *Names) principals(name string) []event.Principal {
 	case strings.HasPrefix(string(p), "admin:") || strings.HasPrefix(string(p), "node:"):
 		return []event.Principal{p}
 	case strings.ContainsAny(name, "@:"):
-		return []event.Principal{event.UserPrincipal(name)}
+		return []event.Principal{sipaddr.Principal(name)}
 	}
-	return []event.Principal{event.UserPrincipal(name + "@" + n.domain), event.Principal("admin:" + name)}
+	return []event.Principal{sipaddr.Principal(name + "@" + n.domain), event.Principal("admin:" + name)}
 }
 
 // MovingKinds returns the kinds of events that tell who had which address.

@@ -21,6 +21,7 @@ import (
 	"parley/internal/export/importids"
 	"parley/internal/export/wordcheck"
 	"parley/internal/text/addresslist"
+	"parley/internal/text/sipaddr"
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
 )
@@ -197,6 +198,6 @@ func Address(text, domain string) (event.Principal, bool) {
 	if !strings.Contains(text, "@") {
 		text += "@" + domain
 	}
-	p := event.UserPrincipal(addresslist.Bare(text))
+	p := sipaddr.Principal(addresslist.Bare(text))
 	return p, plan.IsUser(p)
 }

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/front/access/apart"
 	"parley/internal/text/addresslist"
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -166,7 +167,7 @@ func parsePerson(st *chat.State, name string, mayName func(event.Principal) bool
 	if !strings.Contains(name, "@") {
 		address += "@" + st.Domain()
 	}
-	person := event.UserPrincipal(address)
+	person := sipaddr.Principal(address)
 	var patterns []words.Pattern
 	if _, known := st.User(person); !(known && mayName(person)) && address != name {
 		patterns = words.Patterns(name, words.Whole)

@@ -3,6 +3,7 @@ package plan
 import (
 	"strings"
 
+	"parley/internal/text/sipaddr"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/dn"
@@ -83,7 +84,7 @@ func Resolve(f Finder, text string) (event.Principal, *Fault) {
 	case eq > 0 && !strings.ContainsAny(text[:eq], ":@"):
 		return resolveDN(f, text)
 	case strings.Contains(text, "@"):
-		p = event.UserPrincipal(text)
+		p = sipaddr.Principal(text)
 	default:
 		g := f.GroupByName(text)
 		if g == nil {
