@@ -186,7 +186,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		}
 	}
 	warnOfCoverage(w, out.LowersCoverage)
-	for _, text := range compareAccess(&out, viewer, s, all.Events, a.Now()) {
+	for _, text := range a.compareAccess(&out, viewer, s, all.Events) {
 		w.Header().Add(adminapi.WarningHeader, text)
 	}
 	return answer.JSON(w, http.StatusOK, out)
@@ -201,6 +201,7 @@ func (a *Server) Confirmed(ctx context.Context, w http.ResponseWriter, at event.
 	}
 	warnOfBarriers(ctx, w, a.Pool.State())
 	warnOfShortLocks(ctx, w, a.Pool.State())
+	a.warnOfEndedAccess(ctx, w, a.Pool.State())
 	ctx, cancel := context.WithTimeout(ctx, a.ConfirmWithin)
 	defer cancel()
 	members := a.Pool.Members()

@@ -23,9 +23,9 @@ func ViewerOf(r *http.Request) apart.Viewer { return CallerOf(r).viewer() }
 func (c Caller) viewer() apart.Viewer { return apart.ViewerOf(c.Who, c.Roles) }
 
 // compareAccess adds to a preview who loses and who gets rooms by its events, and returns the warnings of information
-// barriers and of locks. It takes the rooms that are hidden from the viewer out of the preview.
-func compareAccess(
-	out *adminapi.WhatIf, viewer apart.Viewer, before *chat.State, events []event.Draft, now event.Time,
+// barriers, locks and ended access. It takes the rooms that are hidden from the viewer out of the preview.
+func (a *Server) compareAccess(
+	out *adminapi.WhatIf, viewer apart.Viewer, before *chat.State, events []event.Draft,
 ) []string {
 	hidden := func(room event.RoomID) bool { return viewer.Hides(before, room) }
 	out.Events = []dump.RawLine{}
@@ -35,14 +35,15 @@ func compareAccess(
 		}
 	}
 	after := before.Clone()
-	if after.FoldDrafts(events, now) != nil {
+	if after.FoldDrafts(events, a.Now()) != nil {
 		return nil // commands that were decided one by one need not fit together
 	}
 	out.Losing = losing(before, after, events, viewer)
 	out.Opening = apart.OpeningOf(before, after, viewer)
 	out.ShortLocks = shortLocks(before, after)
 	forGuests := apart.GuestWarnings(before, after, viewer)
-	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests)
+	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests,
+		a.endedAccess(before, after))
 }
 
 // beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other
