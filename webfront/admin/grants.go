@@ -20,7 +20,7 @@ func (a *API) grantRoutes() []core.Route {
 }
 
 func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *GrantPolicy) error {
-	cmd := &chat.GrantPolicy{Users: []event.Principal{}}
+	cmd := &chat.GrantPolicy{}
 	var err error
 	if g.Policy != nil && *g.Policy != "" {
 		if cmd.Scope, err = objects.ScopeOf(*g.Policy); err != nil {
@@ -31,12 +31,8 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *Gr
 		return chat.Refuse(chat.CodeInvalid, "at least one user, group or unit is required").InField("users")
 	}
 	s := a.Pool.State()
-	for _, name := range g.Users {
-		u, err := objects.Address(s, name)
-		if err != nil {
-			return objects.InField("users", err)
-		}
-		cmd.Users = append(cmd.Users, u)
+	if cmd.Users, err = objects.UsersNamed(s, g.Users); err != nil {
+		return objects.InField("users", err)
 	}
 	groups, err := objects.GroupsNamed(s, g.Groups)
 	if err != nil {

@@ -159,18 +159,6 @@ func findGroup(s *chat.State, identity string) (directory.Group, error) {
 	return directory.Group{}, chat.Refuse(chat.CodeNotFound, "there is no group %q", identity)
 }
 
-// GroupsNamed returns the groups in a list of a request.
-func GroupsNamed(s *chat.State, list []string) (groups []event.Principal, err error) {
-	for _, name := range namesIn(list, func(name string) (directory.Group, error) { return findGroup(s, name) }) {
-		g, err := findGroup(s, name)
-		if err != nil {
-			return nil, err
-		}
-		groups = append(groups, event.GroupPrincipal(g.ID))
-	}
-	return groups, nil
-}
-
 // Unit is an organisational unit in the API.
 type Unit struct {
 	Unit              event.Principal `json:"unit" doc:"principal of the unit: ou:GUID"`
@@ -259,18 +247,6 @@ func findUnit(s *chat.State, identity string) (directory.Unit, error) {
 		return *u, nil
 	}
 	return directory.Unit{}, chat.Refuse(chat.CodeNotFound, "there is no organisational unit %q", identity)
-}
-
-// UnitsNamed returns the organisational units in a list of a request.
-func UnitsNamed(s *chat.State, list []string) (units []event.Principal, err error) {
-	for _, name := range list {
-		u, err := findUnit(s, name)
-		if err != nil {
-			return nil, err
-		}
-		units = append(units, event.UnitPrincipal(u.ID))
-	}
-	return units, nil
 }
 
 func setUnit(s *chat.State, to *event.UnitID, from *string) error {

@@ -17,7 +17,7 @@ var referringFields = []string{
 	"room", "rooms", "for_room", "only_room", "exempt", "conversations", "category", "categories", "add_in",
 	"group", "unit", "parent", "principal", "members", "member_of", "managers", "presenters", "added", "removed",
 	"allowed", "allowed_members", "denied", "denied_members", "creators", "authors", "user_uri", "person",
-	"users", "groups", "imported_id", "in_room",
+	"users", "groups", "units", "groups_and_units", "imported_id", "in_room",
 	"wall", "walls", "a", "b", // a and b are the sides of a wall
 }
 
