@@ -90,10 +90,8 @@ func New(o Options) (*Client, error) {
 	if c.token, err = readToken(o.Credentials); err != nil {
 		return nil, err
 	}
-	if caFile == "" { // a copied credential has the pool's CA next to it; a public certificate needs none
-		if f := filepath.Join(filepath.Dir(o.Credentials), pooldir.CAFile); fileExists(f) {
-			caFile = f
-		}
+	if caFile == "" {
+		caFile = CABeside(o.Credentials)
 	}
 	trust, err := pki.Client(caFile)
 	if err != nil {
@@ -102,6 +100,15 @@ func New(o Options) (*Client, error) {
 	c.http, c.slow = newHTTP(newTransport(trust, answerTimeout)), newHTTP(newTransport(trust, slowTimeout))
 	c.unlimited = newHTTP(&watchful{newTransport(trust, 0), slowTimeout})
 	return c, nil
+}
+
+// CABeside returns the file with the pool's CA that a copied credential has next to it, or "" if there is none. A
+// public certificate needs none.
+func CABeside(credentials string) string {
+	if file := filepath.Join(filepath.Dir(credentials), pooldir.CAFile); credentials != "" && fileExists(file) {
+		return file
+	}
+	return ""
 }
 
 // addNode adds a node of the pool's directory. server is as in Options.

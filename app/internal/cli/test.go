@@ -17,7 +17,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/text/addresslist"
-	"parley/log/event"
+	"parley/internal/text/sipaddr"
 )
 
 func (a *app) testCmd() *cobra.Command {
@@ -36,7 +36,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&target, "target", "", "SIP `HOST:PORT` to which the sender connects")
 	f.StringVar(&receiverTarget, "receiver-target", "", "SIP `HOST:PORT` to which the receiver connects (default: the same as for the sender, or another node of the pool in --dir)")
-	f.BoolVar(&secure, "tls", false, "use TLS, and trust the CA of the pool in --dir")
+	f.BoolVar(&secure, "tls", false, "use TLS, and trust the CA of the pool in --dir or next to --credentials")
 	f.StringVar(&caFile, "ca-file", "",
 		"`FILE` with further CAs to trust, such as the root of the company; implies --tls")
 	f.StringVar(&t.Sender, "sender-sip-address", "", "`ADDRESS` of the sender")
@@ -70,7 +70,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 			}
 		}
 		if secure && len(t.Targets) > 0 {
-			if t.TLS, err = testTLS(dir, target+receiverTarget != "", caFile); err != nil {
+			if t.TLS, err = testTLS(dir, target+receiverTarget != "", caFile, a.Credentials); err != nil {
 				return fmt.Errorf("test message: %w", err)
 			}
 		}
@@ -99,6 +99,10 @@ func (a *app) aimTest(ctx context.Context, t *synthetic.Message, dir *pooldir.Po
 	case entrance.SIPS == "":
 		return false, errors.New("the nodes have no listen.sips; give the SIP address with --target HOST:PORT")
 	default:
+		// The SIP port is only derived from --server, so it may answer although that server does not.
+		if err := a.Pool().Do(ctx, apiclient.Get(nil, "self"), nil); err != nil {
+			return false, err
+		}
 		t.Targets, secure = []string{entrance.SIPS}, true
 	}
 	return secure, t.FromDir(ctx, dir, "", secure)
@@ -117,7 +121,7 @@ func inDomain(dir *pooldir.Pool, typed ...*string) error {
 		domain = c.Domain
 	}
 	for _, t := range typed {
-		*t = event.UserPrincipal(addresslist.Bare(*t)).Address()
+		*t = sipaddr.Principal(addresslist.Bare(*t)).Address()
 		if _, host, ok := strings.Cut(*t, "@"); ok && domain == "" {
 			domain = host
 		}
@@ -158,10 +162,13 @@ func (a *app) testDir(target string) (*pooldir.Pool, error) {
 }
 
 // testTLS calls a target that the user has named as clients do. The nodes of a directory are asked for their own certificates.
-func testTLS(p *pooldir.Pool, named bool, caFile string) (*tls.Config, error) {
+func testTLS(p *pooldir.Pool, named bool, caFile, credentials string) (*tls.Config, error) {
 	var trusted []string
 	if p != nil {
 		trusted = append(trusted, p.CA())
+	}
+	if beside := apiclient.CABeside(credentials); beside != "" {
+		trusted = append(trusted, beside)
 	}
 	if caFile != "" {
 		trusted = append(trusted, caFile)

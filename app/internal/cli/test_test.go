@@ -14,7 +14,7 @@ func TestNamedTargetIsCalledAsByClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, named := range []bool{false, true} {
-		if c, err := testTLS(p, named, ""); err != nil || (len(c.NextProtos) == 0) != named {
+		if c, err := testTLS(p, named, "", ""); err != nil || (len(c.NextProtos) == 0) != named {
 			t.Errorf("named %v: %+v, %v", named, c, err)
 		}
 	}
