@@ -2,10 +2,19 @@ package cli
 
 import (
 	"cmp"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +22,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/internal/testutil/suite"
 	"parley/log/event"
@@ -92,6 +102,26 @@ func TestPowerShellObjects(t *testing.T) {
 	suite.Long(t)
 	needPrograms(t, "pwsh")
 	newWorkstation(t).run("testdata/powershell/objects.ps1")
+}
+
+func TestPowerShellPreviewsShowConsequences(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	w.parley("user", "new", "olivia", "--unit", "OU=Ulm")
+	w.parley("admin", "token", "new", "olivia@contoso.test", "--roles", "administrator",
+		"--token-file", w.path("pool/olivia.token"))
+	said := w.run("testdata/powershell/previews.ps1")
+	for _, want := range []string{
+		"What if: Clear-CsPersistentChatRoom on 'Lobby' for messages through 2026-03-01 23:59:59.9999999 -05:00",
+		"for messages from 2026-07-01 00:00:00 -04:00 through 2026-07-02 00:00:00 -04:00",
+		"and disable the exported chat rooms",
+		"Run Clear-CsPersistentChatRoom on 'Lobby' for messages through 2026-04-01 23:59:59.9999999 -04:00?",
+	} {
+		if !strings.Contains(strings.Join(strings.Fields(said), " "), want) {
+			t.Errorf("the output lacks %q:\n%s", want, said)
+		}
+	}
 }
 
 func TestPowerShellNamesAreText(t *testing.T) {
@@ -174,12 +204,37 @@ func TestPowerShellChecksTheServerAndHidesTheToken(t *testing.T) {
 	needPrograms(t, "pwsh")
 	w := newWorkstation(t)
 	parley(t, 0, "pool", "init", "--dir", w.path("other"), "--nodes", "1")
-	said := w.run("testdata/powershell/connection.ps1", "SERVER_WITH_OTHER_NAME="+w.relayAt("127.0.0.2:0"))
+	said := w.run("testdata/powershell/connection.ps1", "SERVER_WITH_OTHER_NAME="+w.relayAt("127.0.0.2:0"),
+		"EXPIRED_SERVER="+w.serveExpired("expired.pem"))
 	token := strings.TrimSpace(w.read(w.path("pool/admin.token")))
 	isComplete := strings.Contains(said, "VERBOSE: GET") && strings.Contains(said, "StackTrace")
 	if strings.Contains(said, token) || !isComplete {
 		t.Errorf("the output has the token, or lacks requests or errors:\n%s", said)
 	}
+}
+
+// serveExpired starts a server whose certificate has expired, writes that into a file, and returns the URL.
+func (w *workstation) serveExpired(file string) string {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		w.Fatal(err)
+	}
+	end := time.Date(2001, 1, 1, 0, 0, 0, 0, time.UTC)
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: "expired"}, NotBefore: end.AddDate(-1, 0, 0),
+		NotAfter: end, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		w.Fatal(err)
+	}
+	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	if err := os.WriteFile(w.path(file), text, 0o600); err != nil {
+		w.Fatal(err)
+	}
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+	server.StartTLS()
+	w.Cleanup(server.Close)
+	return server.URL
 }
 
 // relayAt makes the server reachable at another address, and returns that as a URL.

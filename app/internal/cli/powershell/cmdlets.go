@@ -52,9 +52,9 @@ var (
 // Cmdlets are all cmdlets of Microsoft's server for persistent chat.
 var Cmdlets = []Cmdlet{
 	{Name: "New" + room, Command: "room new", params: "Name PersistentChatPoolFqdn " + roomParams, returns: true},
-	{Name: "Set" + room, Command: "room set", sets: identityOrInstance,
+	{Name: "Set" + room, Command: "room set", sets: identityOrInstance, piped: "Identity",
 		params: "Identity Instance Name " + roomParams + "Managers Members Presenters AsObject Force"},
-	{Name: "Get" + room, Command: "room get", params: "Identity AsObject " + roomFilters,
+	{Name: "Get" + room, Command: "room get", params: "Identity AsObject " + roomFilters, piped: "Identity",
 		sets: []set{{"All", roomFilters}, {"Identity", "Identity"}}},
 	{Name: "Remove" + room, Command: "room rm", params: "Identity Instance Force", sets: identityOrInstance},
 	{Name: "Clear" + room, Command: "room clear", params: "Identity Instance EndDate", required: "EndDate",
@@ -71,11 +71,11 @@ var Cmdlets = []Cmdlet{
 
 	{Name: "New" + category, Command: "category new", returns: true,
 		params: "Name PersistentChatPoolFqdn Description EnableInvitations EnableFileUpload RemoveChatHistory"},
-	{Name: "Set" + category, Command: "category set", sets: identityOrInstance,
+	{Name: "Set" + category, Command: "category set", sets: identityOrInstance, piped: "Identity",
 		params: "Identity Instance AllowedMembers DeniedMembers Creators ChatHistory FileUpload Invitations Name " +
 			"Description AsObject"},
 	{Name: "Get" + category, Command: "category get", params: "Identity PersistentChatPoolFqdn AsObject",
-		sets: poolOrIdentity},
+		sets: poolOrIdentity, piped: "Identity"},
 	{Name: "Remove" + category, Command: "category rm", params: "Identity Instance", sets: identityOrInstance},
 	{Name: "Get-CsPersistentChatEligiblePrincipal", Command: "eligible", required: "Category Room",
 		params: "Category Room Presenters Filter ResultSize PersistentChatPoolFqdn",
@@ -84,7 +84,8 @@ var Cmdlets = []Cmdlet{
 	{Name: "New" + addIn, Command: "addin new", params: "Name Url PersistentChatPoolFqdn", returns: true},
 	{Name: "Set" + addIn, Command: "addin set", params: "Identity Instance Name Url", piped: "Identity",
 		sets: identityOrInstance},
-	{Name: "Get" + addIn, Command: "addin get", params: "Identity PersistentChatPoolFqdn", sets: poolOrIdentity},
+	{Name: "Get" + addIn, Command: "addin get", params: "Identity PersistentChatPoolFqdn", sets: poolOrIdentity,
+		piped: "Identity"},
 	{Name: "Remove" + addIn, Command: "addin rm", params: "Identity Instance Force", sets: identityOrInstance},
 
 	{Name: "New" + endpoint, Command: "endpoint new", params: "PersistentChatPoolFqdn SipAddress DisplayName PassThru"},
@@ -101,7 +102,7 @@ var Cmdlets = []Cmdlet{
 	{Name: "Set" + configuration, Command: "config set", params: "Identity Instance " + configurationParams,
 		sets: identityOrInstance},
 	{Name: "Get" + configuration, Command: "config get", params: "Identity Filter LocalStore",
-		sets: identityOrFilter, uses: filtersIdentities},
+		sets: identityOrFilter, uses: filtersIdentities, piped: "Identity"},
 	{Name: "Remove" + configuration, Command: "config rm", params: "Identity Force", piped: "Identity"},
 
 	{Name: "New" + compliance, Command: "compliance new", params: "Identity InMemory " + complianceParams,
@@ -109,20 +110,20 @@ var Cmdlets = []Cmdlet{
 	{Name: "Set" + compliance, Command: "compliance set", params: "Identity Instance " + complianceParams,
 		sets: identityOrInstance},
 	{Name: "Get" + compliance, Command: "compliance get", params: "Identity Filter LocalStore",
-		sets: identityOrFilter, uses: filtersIdentities},
+		sets: identityOrFilter, uses: filtersIdentities, piped: "Identity"},
 	{Name: "Remove" + compliance, Command: "compliance rm", params: "Identity Force", piped: "Identity"},
 
 	{Name: "New" + policy, Command: "policy new", params: "Identity InMemory " + policyParams, returns: true},
 	{Name: "Set" + policy, Command: "policy set", params: "Identity Instance " + policyParams,
 		sets: identityOrInstance},
 	{Name: "Get" + policy, Command: "policy get", params: "Identity Filter LocalStore Tenant",
-		sets: identityOrFilter, uses: filtersIdentities},
+		sets: identityOrFilter, uses: filtersIdentities, piped: "Identity"},
 	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity"},
 	{Name: "Grant" + policy, Command: "policy grant", params: "Identity PolicyName DomainController PassThru",
 		required: "Identity", positional: "PolicyName", piped: "Identity", run: "Grant-Policy",
-		uses: map[string]use{"Identity": handled("object", "a user's SIP address or display name (* is a wildcard); "+
-			"the distinguished name of a user, group or organisational unit; group:NAME; "+
-			"or an object with a SipAddress, DistinguishedName or Identity")}},
+		uses: map[string]use{"Identity": handled("object", "a user's SIP address; a display name, in which * is a "+
+			"wildcard (* alone is all users); the distinguished name of a user, group or organisational unit; "+
+			"group:NAME; or an object with a SipAddress, DistinguishedName or Identity")}},
 
 	{Name: "Get" + state, Command: "pool get", params: "Identity Filter LocalStore", sets: identityOrFilter,
 		synopsis: "Show the state of the pool, which is Normal if it answers",

@@ -26,11 +26,11 @@ func writeFunction(out *strings.Builder, r *request) {
 	}
 	fmt.Fprintf(out, "    #>\n    [CmdletBinding(%s)]\n    param(\n%s\n    )\n",
 		r.binding(), strings.Join(declarations, ",\n"))
+	block := "process"
 	if c.piped == "ByteInput" { // a pipeline may bring the bytes one by one
-		out.WriteString("    end { Invoke-Cmdlet $PSCmdlet $PSBoundParameters @($input) }\n}\n\n")
-		return
+		block = "end"
 	}
-	out.WriteString("    process { Invoke-Cmdlet $PSCmdlet $PSBoundParameters }\n}\n\n")
+	fmt.Fprintf(out, "    %s { Invoke-Cmdlet $PSCmdlet $PSBoundParameters @($input) }\n}\n\n", block)
 }
 
 var optionInHelp = regexp.MustCompile(`--[a-z-]+`)
@@ -105,7 +105,7 @@ func (r *request) parameterArguments(p *parameter) (arguments []string) {
 	if p.name == "Instance" || c.piped == p.name {
 		arguments = append(arguments, "ValueFromPipeline")
 	}
-	if c.piped == p.name && p.typ == "string" && !has(c.params, "Instance") {
+	if c.piped == p.name && p.typ == "string" {
 		arguments = append(arguments, "ValueFromPipelineByPropertyName")
 	}
 	return arguments

@@ -6,7 +6,7 @@ $Preferences = @{
 }
 
 # Runs a cmdlet for one object of the pipeline. After an error, the pipeline goes on with the next object.
-function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $PipedBytes) {
+function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $Piped) {
     # A module does not see the variables of its caller. Without this, `script.ps1 -WhatIf` would make its changes.
     foreach ($name in $Preferences.Keys) {
         if (-not $Bound.ContainsKey($name)) {
@@ -21,13 +21,17 @@ function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $PipedBytes) {
     foreach ($name in $Bound.Keys) {
         if ($request.Parameters.$name) { $values[$name] = $Bound[$name] }
     }
-    if ($PipedBytes.Count -gt 1) { $values['ByteInput'] = [byte[]] @($PipedBytes | ForEach-Object { $_ }) }
+    if ($Piped.Count -and $request.Parameters.Instance -and $values.ContainsKey('Identity')) {
+        Select-IdentityOrInstance $request.Type $Piped[0] $values
+    }
+    if ($Piped.Count -gt 1) { $values['ByteInput'] = [byte[]] @($Piped | ForEach-Object { $_ }) }
     $mark = Get-ErrorMark $Cmdlet $Bound['ErrorVariable']
     $results = @()
     $failure = $null
     try {
         if ($request.Lacks) { throw (New-Failure NotSupported $request.Lacks) }
         if (-not $Connection) { throw (New-Failure NotConnected 'Run Connect-Parley first.') }
+        if ($Piped.Count -and $request.Parameters.Identity.Role -eq 'argument') { Assert-Type $request.Type $Piped[0] }
         Assert-Parameters $request $values
         $results = @(& $request.Run $Cmdlet $request $values)
     } catch {
@@ -36,6 +40,15 @@ function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $PipedBytes) {
     Remove-CaughtErrors $mark
     if ($failure) { $Cmdlet.WriteError($failure) }
     $results # outside of try, which would catch the errors of later commands in the pipeline
+}
+
+# PowerShell binds a piped room to -Identity, which would lose what a script has changed in its properties.
+function Select-IdentityOrInstance([string] $TypeName, $Piped, [hashtable] $Values) {
+    $Values.Remove('Instance')
+    if (($Piped.PSObject.TypeNames -replace '^Deserialized\.') -contains $Tables.Types.$TypeName.TypeName) {
+        $Values.Remove('Identity')
+        $Values['Instance'] = $Piped
+    }
 }
 
 # Returns how far $Error and the variable of -ErrorVariable are filled.
@@ -64,25 +77,10 @@ function Get-Target($Request, [hashtable] $Values) {
     [string] ($names | Where-Object { $_ } | Select-Object -First 1)
 }
 
-# Returns whether to make a change. For -WhatIf it asks the pool, so that a refusal shows too.
-function Confirm-Change($Cmdlet, [string] $Target, [scriptblock] $Preview) {
-    $action = $Cmdlet.MyInvocation.MyCommand.Name
-    $why = [Management.Automation.ShouldProcessReason]::None
-    if ($Cmdlet.ShouldProcess("$action on '$Target'", "Run $action on '$Target'?", 'Confirm', [ref] $why)) {
-        return $true
-    }
-    if ($why -eq 'WhatIf' -and $Preview) {
-        $effect = & $Preview
-        if ($null -ne $effect.messages) { Write-Host "What if: this affects $($effect.messages) messages." }
-        foreach ($what in $effect.needs_approval) { Write-Warning "It needs a second administrator to $what." }
-    }
-    $false
-}
-
 # Makes a change if it is confirmed, and returns the answer.
-function Send-Change($Cmdlet, [string] $Target, [string] $Method, [string] $Path, $Message) {
-    $preview = { Invoke-Api $Method $Path ($Message.Query + @{ what_if = $true }) $Message.Body }
-    if (Confirm-Change $Cmdlet $Target $preview) { Invoke-Api $Method $Path $Message.Query $Message.Body }
+function Send-Change($Cmdlet, [string] $Target, [string] $Method, [string] $Path, $Message, [string] $Detail) {
+    $preview = { Format-Preview (Invoke-Api $Method $Path ($Message.Query + @{ what_if = $true }) $Message.Body) }
+    if (Confirm-Change $Cmdlet $Target $Detail $preview) { Invoke-Api $Method $Path $Message.Query $Message.Body }
 }
 
 function Get-Objects($Cmdlet, $Request, [hashtable] $Values) {
@@ -145,7 +143,7 @@ function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
         Write-Warning "No parameter changes '$target'."
         return
     }
-    $null = Send-Change $Cmdlet $target $Request.Method $Request.Path $message
+    $null = Send-Change $Cmdlet $target $Request.Method $Request.Path $message (Format-Period $Values)
 }
 
 # Returns the message for the changed properties of an instance, and for the parameters, which win over them.
@@ -240,10 +238,14 @@ function Grant-Policy($Cmdlet, $Request, [hashtable] $Values) {
         $names = @($grantees | Where-Object { $_.Field -eq $field } | ForEach-Object { $_.Name })
         if ($names) { $message.Body[$field] = [string[]] $names }
     }
-    $answer = Send-Change $Cmdlet ($grantees.Name -join ', ') POST $Request.Path $message
+    $named = @($grantees.Name | Select-Object -First 10)
+    $others = if ($grantees.Count -gt $named.Count) { " and $($grantees.Count - $named.Count) more" }
+    $answer = Send-Change $Cmdlet ($named -join ', ') POST $Request.Path $message $others
     if (-not $Values['PassThru']) { return }
-    foreach ($user in $answer.users) {
-        ConvertTo-Object 'user' (Invoke-Api GET '/users/{}' @{ in_path = $user }) $false
+    foreach ($type in 'user', 'group', 'unit') {
+        foreach ($id in $answer."${type}s") {
+            ConvertTo-Object $type (Invoke-Api GET "$($Tables.Types.$type.Path)/{}" @{ in_path = $id }) $false
+        }
     }
 }
 

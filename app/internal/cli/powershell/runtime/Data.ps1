@@ -2,7 +2,9 @@
 
 function Export-Data($Cmdlet, $Request, [hashtable] $Values) {
     $query = (ConvertTo-Message $Request $Values).Query
-    if (-not (Confirm-Change $Cmdlet (Get-Target $Request $Values))) { return }
+    $detail = Format-Period $Values
+    if ($Values['DisableExportedNodes']) { $detail += ', and disable the exported chat rooms' }
+    if (-not (Confirm-Change $Cmdlet (Get-Target $Request $Values) $detail)) { return }
     if ($Values['FileName'] -like '*.zip') { Write-Warning 'The export is a file of JSON lines, not a zip file.' }
 
     $file = [IO.Path]::GetTempFileName() # only this user can read it
@@ -79,8 +81,11 @@ function Import-Data($Cmdlet, $Request, [hashtable] $Values) {
         $content = [IO.MemoryStream]::new([byte[]] $Values['ByteInput'])
     }
     try {
-        $preview = { $null = Send-Import $Request.Path ($query + @{ what_if = $true }) $content }
-        if (Confirm-Change $Cmdlet (Get-Target $Request $Values) $preview) {
+        $preview = {
+            $trial = Send-Import $Request.Path ($query + @{ what_if = $true }) $content
+            "$($trial.rows) rows are good and would lead to $($trial.events) events"
+        }
+        if (Confirm-Change $Cmdlet (Get-Target $Request $Values) -Preview $preview) {
             $result = Send-Import $Request.Path $query $content
             Write-Report $Values 'Import' ($result | Select-Object source, rows, events, added, skipped)
         }

@@ -53,15 +53,18 @@ function Resolve-Endpoint([string] $Identity) {
 
 # Returns the addresses for a display name. Without a match, the server reads the text.
 function Resolve-DisplayName([string] $Name, [switch] $Wildcards) {
-    if ($Name -match '[@=:]' -or -not $Name.Trim(' *')) { return $Name }
-    $pattern = '^' + [regex]::Escape($Name) + '$'
     $isPattern = $Wildcards -and $Name.Contains('*')
+    $words = $Name.Replace('*', ' ').Trim()
+    if ($Name -match '[@=:]' -or -not ($words -or $isPattern)) { return $Name }
+    $pattern = '^' + [regex]::Escape($Name) + '$'
     if ($isPattern) { $pattern = $pattern.Replace('\*', '.*') }
-    $users = @(Invoke-Api GET '/users' @{ filter = $Name.Replace('*', ' ') } |
+    $query = if ($words) { @{ filter = $words } } else { @{} }
+    $users = @(Invoke-Api GET '/users' $query |
             Where-Object { $_.display_name -match $pattern } | ForEach-Object { $_.user })
     if ($users.Count -gt 1 -and -not $isPattern) {
         throw (New-Failure InvalidArgument "'$Name' can mean $($users -join ' or '). Use the address.")
     }
+    if ($isPattern -and -not $users) { throw (New-Failure not_found "No user has a display name like '$Name'.") }
     if ($users) { $users } else { $Name }
 }
 

@@ -54,6 +54,16 @@ function Copy-Properties($Object) {
     $copy
 }
 
+# Refuses an object of another of the module's types. A piped category must not select the room with its name.
+function Assert-Type([string] $TypeName, $Object) {
+    $wanted = $Tables.Types.$TypeName.TypeName
+    foreach ($name in $Object.PSObject.TypeNames) {
+        if ($name -match '\bParley\.\w+$' -and $Matches[0] -ne $wanted) {
+            throw (New-Failure InvalidArgument "The pipeline has a $($Matches[0]), but this cmdlet takes a $wanted.")
+        }
+    }
+}
+
 # Returns where a room, a category or an add-in is from, and which properties it had then.
 function Get-Origin($Instance) {
     $origin = $Instance.Parley.Origin

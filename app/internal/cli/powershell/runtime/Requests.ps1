@@ -10,7 +10,7 @@ $Attempts = 10
 $ErrorCategories = @{
     not_found = 'ObjectNotFound'; forbidden = 'PermissionDenied'; unauthenticated = 'AuthenticationError'
     unavailable = 'ResourceUnavailable'; NoAnswer = 'ConnectionError'; InvalidArgument = 'InvalidArgument'
-    UnknownPool = 'InvalidArgument'; NotSupported = 'NotImplemented'
+    UnknownPool = 'InvalidArgument'; NotSupported = 'NotImplemented'; BadCertificate = 'SecurityError'
 }
 
 # Returns an exception to throw. $Id becomes the start of the FullyQualifiedErrorId.
@@ -31,10 +31,25 @@ function ConvertTo-CmdletError($Caught, $Target) {
 }
 
 function ConvertFrom-Problem($Problem) {
+    if ($Problem.code -eq 'unauthenticated') {
+        return New-Failure $Problem.code ('The token is unknown to the pool, has expired, or was revoked. ' +
+            'Run Connect-Parley with a new token from `parley admin token new`.')
+    }
     $lines = @($Problem.detail)
     if ($Problem.cause -eq 'needs_reason') { $lines += 'In PowerShell, give the reason with Connect-Parley -Reason.' }
-    foreach ($row in $Problem.rows | Select-Object -First 20) { $lines += "line $($row.line): $($row.error)" }
+    if ($Problem.rows) { $lines += @(Format-BadRows $Problem.rows $Problem.detail) }
     New-Failure $Problem.code ($lines -join [Environment]::NewLine)
+}
+
+# Returns the bad rows of a file, or the bad entries of a list, without the one that $Detail quotes.
+function Format-BadRows([object[]] $Rows, [string] $Detail) {
+    $isFile = $Detail.Contains("line $($Rows[0].line): ")
+    $others = @($Rows | Select-Object -Skip ([int] $Detail.Contains($Rows[0].error)))
+    $shown = @($others | Select-Object -First 20)
+    foreach ($row in $shown) {
+        if ($isFile) { "line $($row.line): $($row.error)" } else { $row.error }
+    }
+    if ($others.Count -gt $shown.Count) { "and $($others.Count - $shown.Count) more" }
 }
 
 function ConvertFrom-Answer([string] $Json) {
@@ -65,6 +80,7 @@ function Send-Request([string] $Method, [string] $Url, [IO.Stream] $Content, [st
     $request.AllowAutoRedirect = $false
     $request.Timeout = [Threading.Timeout]::Infinite # a removal or an import may read all messages first
     if ($Method -eq 'GET') { $request.Timeout = $request.ReadWriteTimeout }
+    $Connection.Trust.Fault = $null
     $request.ServerCertificateValidationCallback = $Connection.Trust.Callback
     $request.Headers.Add('Authorization', 'Bearer ' + $Connection.Secret.Password.Trim())
     if ($Method -ne 'GET') { $request.Headers.Add('Idempotency-Key', $Key) }
@@ -81,11 +97,13 @@ function Send-Request([string] $Method, [string] $Url, [IO.Stream] $Content, [st
         $request.GetResponse()
     } catch [Net.WebException] {
         if ($_.Exception.Response) { return $_.Exception.Response }
+        $server = $request.RequestUri.Authority
+        if ($Connection.Trust.Fault) {
+            throw (New-Failure BadCertificate "The certificate of $server is refused. $($Connection.Trust.Fault)")
+        }
         $cause = $_.Exception.GetBaseException()
-        $text = "$($request.RequestUri.Authority) gave no answer: $($cause.Message)"
-        if ($cause -is [Security.Authentication.AuthenticationException]) {
-            $text += ' Check that the certificate is for this host, and give its CA with Connect-Parley -CAFile.'
-        } elseif ($Method -ne 'GET') {
+        $text = "$server gave no answer: $($cause.Message)"
+        if ($Method -ne 'GET' -and $cause -isnot [Security.Authentication.AuthenticationException]) {
             $text += ' The change may have been made.'
         }
         throw (New-Failure NoAnswer $text)

@@ -3,15 +3,20 @@ $secret = ConvertTo-SecureString $token -AsPlainText -Force
 $ca = "$env:WORK/pool/ca.pem"
 
 # The certificate is checked.
-Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret }
+$wrongIssuer = '^BadCertificate.*refused\. Its issuer.*-CAFile'
+Fails $wrongIssuer { Connect-Parley $env:SERVER -Token $secret }
 Fails NotConnected { Get-CsPersistentChatRoom }
-Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret -CAFile "$env:WORK/other/ca.pem" }
-Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER_WITH_OTHER_NAME -Token $secret -CAFile $ca }
+Fails $wrongIssuer { Connect-Parley $env:SERVER -Token $secret -CAFile "$env:WORK/other/ca.pem" }
+Fails 'Its name is wrong(?!.*issuer)' { Connect-Parley $env:SERVER_WITH_OTHER_NAME -Token $secret -CAFile $ca }
+Fails 'Its name is wrong.*Its issuer' { Connect-Parley $env:SERVER_WITH_OTHER_NAME -Token $secret }
+Fails 'refused\. Its dates are wrong.* to 2001-01-01' {
+    Connect-Parley $env:EXPIRED_SERVER -Token $secret -CAFile "$env:WORK/expired.pem"
+}
 # Old scripts and profiles often turn that check off for the whole process.
 Add-Type 'public class Lax { public static System.Net.Security.RemoteCertificateValidationCallback All =
     delegate { return true; }; }'
 [Net.ServicePointManager]::ServerCertificateValidationCallback = [Lax]::All
-Fails 'NoAnswer.*-CAFile' { Connect-Parley $env:SERVER -Token $secret }
+Fails $wrongIssuer { Connect-Parley $env:SERVER -Token $secret }
 Fails 'https://HOST' { Connect-Parley $env:SERVER.Replace('https', 'http') -Token $secret }
 Connect-Parley $env:SERVER -Token ([pscredential]::new('admin', $secret)) -CAFile $ca
 Same '127.0.0.1\Lobby' (Get-CsPersistentChatRoom).Identity

@@ -60,7 +60,7 @@ function Remove-Everything {
 Remove-Everything -WhatIf
 Remove-CsPersistentChatRoom Lobby -WhatIf
 Same '' (New-CsPersistentChatRoom -Name New -Category General -WhatIf)
-Same 'What if: this affects 2 messages.' (Clear-CsPersistentChatRoom Lobby -EndDate 2099-01-01 -WhatIf 6>&1)
+Previews 'this affects 2 messages' { Clear-CsPersistentChatRoom Lobby -EndDate 2099-01-01 -WhatIf }
 Fails conflict { Remove-CsPersistentChatCategory General -WhatIf }
 Fails NonInteractive { Remove-CsPersistentChatRoom Lobby -Confirm }
 Fails NonInteractive { Remove-Everything -Confirm:$false -WhatIf; Clear-CsPersistentChatRoom Lobby -EndDate 2099-01-01 }

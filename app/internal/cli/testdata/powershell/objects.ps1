@@ -33,10 +33,37 @@ Set-CsPersistentChatRoom -Instance $stage -Members @{ Add = 'group:Traders' }
 Same 'CN=Traders,DC=contoso,DC=test|sip:alice@contoso.test' ((Get-CsPersistentChatRoom Stage).Members | Sort-Object)
 $stage.ChatRoomUri = 'other'
 Fails 'cannot be changed' { $stage | Set-CsPersistentChatRoom }
+$wiki = Get-CsPersistentChatAddin Wiki
+$wiki.Url = 'https://pages.test/'
+$wiki | Set-CsPersistentChatAddin
+Same https://pages.test/ (Get-CsPersistentChatAddin Wiki).Url
 $general = Get-CsPersistentChatCategory General
 $general.Invites = $true
 Set-CsPersistentChatCategory -Instance $general
 Same True (Get-CsPersistentChatCategory General).Invites
+
+# Names and rows of a file come through the pipeline, but objects of another type do not.
+Same 'Stage|Lobby' ('Stage', 'Lobby' | Get-CsPersistentChatRoom).Name
+Same 'General|Wiki' (('General' | Get-CsPersistentChatCategory).Name, ('Wiki' | Get-CsPersistentChatAddin).Name)
+Same Global ('global' | Get-CsPersistentChatPolicy).Identity
+$rows = 'Identity,Note', 'chat.test\Lobby,x' | ConvertFrom-Csv
+$rows | Set-CsPersistentChatRoom -Description Hall
+Same 'Hall|Speeches' (Get-CsPersistentChatRoom).Description
+(Get-CsPersistentChatRoom Stage), $rows | Set-CsPersistentChatRoom -Type Auditorium
+Same 'Auditorium|Auditorium' (Get-CsPersistentChatRoom).Type
+'Lobby' | Set-CsPersistentChatRoom -Type Normal
+Same Normal ($rows | Get-CsPersistentChatRoom).Type
+Fails 'is empty' { 'Identity,Note', ',x' | ConvertFrom-Csv | Get-CsPersistentChatRoom }
+Fails 'is empty' { $null | Get-CsPersistentChatRoom }
+Same '' (@() | Get-CsPersistentChatRoom)
+Fails InputObjectNotBound { $rows | Remove-CsPersistentChatRoom }
+Fails 'has a Parley.Category' { $general | Set-CsPersistentChatRoom -Disabled $true }
+Fails 'has a Parley.Configuration' { Get-CsPersistentChatConfiguration | Remove-CsPersistentChatPolicy }
+Same Lobby ($general | ForEach-Object { Get-CsPersistentChatRoom Lobby }).Name
+
+# An error names each bad entry once.
+Fails '^(?!(?s:.*)(line 1|ghost(?s:.*)ghost)).*ghost' { Set-CsPersistentChatRoom Lobby -Managers ghost }
+Fails '^[^\n]*ghost[^\n]*\n(?!line|.*ghost).*phantom.*$' { Set-CsPersistentChatRoom Lobby -Managers ghost, phantom }
 
 # -InMemory stores nothing.
 $draft = New-CsPersistentChatComplianceConfiguration service:PersistentChatServer:chat.test -InMemory -AdapterName Ours
@@ -57,7 +84,7 @@ Import-Clixml "$env:WORK/saved.xml" | Set-CsPersistentChatConfiguration
 Remove-Item "$env:WORK/saved.xml"
 Same '30|True' (Get-CsPersistentChatConfiguration |
         ForEach-Object { $_.DefaultChatHistory, ($null -eq $_.RoomManagementUrl) })
-Fails 'lacks the properties' { Get-CsPersistentChatConfiguration | Set-CsPersistentChatPolicy -Description Wrong }
+Fails 'lacks the properties' { Set-CsPersistentChatPolicy -Instance (Get-CsPersistentChatConfiguration) }
 
 # Dates are read in the user's culture. The messages are from 14 November 2023.
 & {
@@ -65,8 +92,9 @@ Fails 'lacks the properties' { Get-CsPersistentChatConfiguration | Set-CsPersist
     $before = [cultureinfo]::CurrentCulture
     foreach ($culture in $affected.Keys) {
         [cultureinfo]::CurrentCulture = $culture
-        $said = Clear-CsPersistentChatRoom Lobby -EndDate '12/1/2023' -WhatIf 6>&1
-        Same "What if: this affects $($affected[$culture]) messages." $said
+        Previews "affects $($affected[$culture]) messages" {
+            Clear-CsPersistentChatRoom Lobby -EndDate '12/1/2023' -WhatIf
+        }
     }
     [cultureinfo]::CurrentCulture = $before
 }
@@ -78,6 +106,11 @@ $users = 'nobody', '* Lee', [pscustomobject] @{ SipAddress = 'sip:bob@contoso.te
 $granted = $users | Grant-CsPersistentChatPolicy -PolicyName Staff -PassThru -ErrorAction SilentlyContinue
 Same 'sip:alice@contoso.test|sip:bob@contoso.test|staff|staff' ($granted.SipAddress + $granted.PersistentChatPolicy)
 Fails '\* Lee' { Set-CsPersistentChatRoom Lobby -Managers '* Lee' -AsObject }
+Fails "display name like 'Z\*'" { Grant-CsPersistentChatPolicy 'Z*' Staff }
+Same 'sip:alice@contoso.test|sip:bob@contoso.test' (Grant-CsPersistentChatPolicy '*' Staff -PassThru).SipAddress
+$granted = Grant-CsPersistentChatPolicy 'OU=Ulm', 'group:Traders' Staff -PassThru
+Same 'Traders|Ulm|staff|staff' ($granted.DisplayName + $granted.PersistentChatPolicy)
+Same 'Traders|Ulm' ($granted | Grant-CsPersistentChatPolicy -PolicyName $null -PassThru).DisplayName
 Fails 'no logon names' { Grant-CsPersistentChatPolicy contoso\bob Staff }
 Fails NonInteractive { Remove-CsPersistentChatPolicy Staff }
 Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm }
@@ -107,7 +140,7 @@ Fails not_found { Export-CsPersistentChatData -DBInstance sql.test -FileName 'al
 Fails 'invalid' { Import-CsPersistentChatData -DBInstance sql.test -FileName export.html }
 $bytes = Export-CsPersistentChatData -DBInstance sql.test -AsBytes -Level RoomDirectory
 Set-CsPersistentChatRoom Stage -Description Changed
-Import-CsPersistentChatData -DBInstance sql.test -FileName 'all[1].jsonl' -WhatIf
+Previews 'lead to [1-9]' { Import-CsPersistentChatData -DBInstance sql.test -FileName 'all[1].jsonl' -WhatIf }
 Same Changed (Get-CsPersistentChatRoom Stage).Description
 $bytes | Import-CsPersistentChatData -DBInstance sql.test -Report import.html
 Same Speeches (Get-CsPersistentChatRoom Stage).Description

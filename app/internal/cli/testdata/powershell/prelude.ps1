@@ -27,4 +27,9 @@ function Warns([string] $Pattern, [scriptblock] $Action) {
     if ("$warnings" -notmatch $Pattern) { Fail "the warnings are: $warnings" }
 }
 
+function Previews([string] $Pattern, [scriptblock] $Action) {
+    $lines = (& $Action 6>&1) -join "`n"
+    if ($lines -notmatch $Pattern) { Fail "the preview is: $lines" }
+}
+
 Connect

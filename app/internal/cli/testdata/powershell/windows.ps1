@@ -13,9 +13,9 @@ Same '' (Find VariableExpression | Where-Object { "$_" -match '^\$(Is(Windows|Li
 $known = @{
     'Add-Type' = 'TypeDefinition', 'ErrorAction'; 'ConvertFrom-Json' = 'InputObject', 'ErrorAction'
     'ConvertTo-Html' = 'As', 'Title'; 'ConvertTo-Json' = 'InputObject', 'Depth', 'Compress'; 'ForEach-Object' = @()
-    'Get-Command' = @(); 'New-Object' = @(); 'Select-Object' = 'First'; 'Set-StrictMode' = 'Off'
+    'Get-Command' = @(); 'New-Object' = @(); 'Select-Object' = 'First', 'Skip', 'Unique'
     'Start-Sleep' = 'Seconds'; 'Test-Path' = 'LiteralPath', 'PathType'; 'Where-Object' = @(); 'Write-Host' = @()
-    'Write-Verbose' = @(); 'Write-Warning' = @()
+    'Set-StrictMode' = 'Off'; 'Write-Verbose' = @(); 'Write-Warning' = @()
 }
 $own = (Find FunctionDefinition).Name
 foreach ($call in Find Command | Where-Object { $_.GetCommandName() -and $_.GetCommandName() -notin $own }) {
