@@ -62,8 +62,11 @@ Fails 'has a Parley.Configuration' { Get-CsPersistentChatConfiguration | Remove-
 Same Lobby ($general | ForEach-Object { Get-CsPersistentChatRoom Lobby }).Name
 
 # An error names each bad entry once.
-Fails '^(?!(?s:.*)(line 1|ghost(?s:.*)ghost)).*ghost' { Set-CsPersistentChatRoom Lobby -Managers ghost }
-Fails '^[^\n]*ghost[^\n]*\n(?!line|.*ghost).*phantom.*$' { Set-CsPersistentChatRoom Lobby -Managers ghost, phantom }
+Fails '^.*ghost.*$' { Grant-CsPersistentChatPolicy ghost $null }
+Fails '^.*ghost.*\n(?!line).*phantom.*$' { Grant-CsPersistentChatPolicy ghost, phantom $null }
+Same 'line 5: bad' (& (Get-Module Parley) {
+        Format-BadRows @{ line = 2; error = 'bad' }, @{ line = 5; error = 'bad' } '2 of 9 rows are bad; line 2: bad'
+    })
 
 # -InMemory stores nothing.
 $draft = New-CsPersistentChatComplianceConfiguration service:PersistentChatServer:chat.test -InMemory -AdapterName Ours

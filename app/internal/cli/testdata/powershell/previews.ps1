@@ -18,7 +18,7 @@ Previews 'alice@contoso.test would lose the right to post in rooms: 1, such as L
 }
 Previews 'room="Desk"' { Remove-CsPersistentChatRoom Desk -WhatIf }
 Previews 'category="General"' { New-CsPersistentChatRoom -Name New -Category General -WhatIf }
-Previews 'nothing would change' { Set-CsPersistentChatRoom Desk -Members @{ Add = 'bob' } -WhatIf }
+Previews 'nothing would change' { Clear-CsPersistentChatRoom Desk -EndDate 2001-01-01 -WhatIf }
 Previews 'affects 1 messages' { Remove-CsPersistentChatMessage Lobby -UserUri bob -WhatIf }
 Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm -WhatIf }
 
