@@ -5,6 +5,7 @@ package whole
 import (
 	"os"
 	"path/filepath"
+	"strings"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -31,7 +32,16 @@ func (w *world) backUpForSpare() (erased map[string]string) {
 	}
 	w.tracef("parley %v", create)
 	w.pool.MustRun(create...)
-	verified := w.pool.MustRun("backup", "verify", w.spare.backup, "--json")
+	verified := w.pool.Run("backup", "verify", w.spare.backup, "--json")
+	if w.pool.ClockIsAhead() && strings.Contains(verified.Stderr, "more than one could be meant") {
+		// A restore dates its timeline by the machine's clock, so the earlier timeline seems to have gone on.
+		w.result.counts["skipped: spare backups whose timelines overlap under a moved clock"]++
+		w.spare = nil
+		return w.backUpForSpare()
+	}
+	if !verified.OK() {
+		w.t.Fatalf("the backup for the spare machine fails its check: %v", verified)
+	}
 	w.spare.backupTimeline = pooltest.DecodeLines[struct{ Timeline uint64 }](w.t, verified.Stdout)[0].Timeline
 	return erased
 }
@@ -63,9 +73,9 @@ func (w *world) prepare(erased map[string]string) {
 
 // backUpBeforeRestore leaves a preparation of the pool's timeline, which usually lacks the newest backup.
 func (w *world) backUpBeforeRestore() (erased map[string]string) {
-	wasPrepared := w.spare != nil
+	before := w.spare
 	erased = w.backUpForSpare()
-	if !wasPrepared || w.spare.preparedTimeline != w.spare.backupTimeline {
+	if w.spare != before || w.spare.preparedTimeline != w.spare.backupTimeline {
 		w.prepare(erased)
 	}
 	return erased

@@ -46,3 +46,6 @@ func (p *Pool) PassDays(days int) {
 		p.Events(p.Head()) // a recorded read
 	}
 }
+
+// ClockIsAhead reports whether the time of the audit log is ahead of the machine's.
+func (p *Pool) ClockIsAhead() bool { return p.clock.ahead.Load() > 0 }
