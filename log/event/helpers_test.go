@@ -14,6 +14,7 @@ import (
 // compressLike compresses a block of bodies if the head says that it is compressed.
 func compressLike(head, block []byte) []byte {
 	if head[1]&flagBodiesS2 != 0 {
+		//lint:ignore SA1019 the format of the audit log has S2
 		return s2.Encode(nil, block)
 	}
 	return block

@@ -88,8 +88,9 @@ type Policy struct {
 	Granted              int          `json:"granted" doc:"users to whom it is granted"`
 	Revision             event.Offset `json:"revision" doc:"0: not set, the accounts' own settings apply"`
 
-	GrantedGroups []string `json:"granted_groups" doc:"names of the groups to which it is granted"`
-	GrantedUnits  []string `json:"granted_units" doc:"distinguished names of the units to which it is granted"`
+	// Pointers keep the type comparable, as it was in earlier releases.
+	GrantedGroups *[]string `json:"granted_groups" doc:"names of the groups to which it is granted"`
+	GrantedUnits  *[]string `json:"granted_units" doc:"distinguished names of the units to which it is granted"`
 }
 
 // PolicyChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's default: not
@@ -139,24 +140,25 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 }
 
 func showPolicy(v View, p policy.Policy) Policy {
+	groups, units := []string{}, []string{}
 	out := Policy{
 		Identity: p.Scope, EnablePersistentChat: p.Info.Enabled, Description: p.Info.Description, Revision: p.Revision,
-		GrantedGroups: []string{}, GrantedUnits: []string{},
+		GrantedGroups: &groups, GrantedUnits: &units,
 	}
 	for _, grantee := range v.State.Policies().Grantees(p.Scope) {
 		group, isGroup := grantee.Group()
 		unit, isUnit := grantee.Unit()
 		switch {
 		case isGroup:
-			out.GrantedGroups = append(out.GrantedGroups, v.State.Directory().Group(group).Info.Name)
+			groups = append(groups, v.State.Directory().Group(group).Info.Name)
 		case isUnit:
-			out.GrantedUnits = append(out.GrantedUnits, unitName(v.State, unit))
+			units = append(units, unitName(v.State, unit))
 		default:
 			out.Granted++
 		}
 	}
-	slices.Sort(out.GrantedGroups)
-	slices.Sort(out.GrantedUnits)
+	slices.Sort(groups)
+	slices.Sort(units)
 	return out
 }
 

@@ -187,10 +187,11 @@ func FindRoomAs(s *chat.State, viewer apart.Viewer, identity string) (chat.Room,
 	}
 	if strings.Contains(identity, "://") {
 		domain, id, err := chat.ParseRoomURI(identity)
-		if named, ok := byName(identity); ok && err != nil { // a name can be a web address
+		isURI := err == nil
+		if named, ok := byName(identity); ok && !isURI { // a name can be a web address
 			return named, nil
 		}
-		if err != nil || domain != s.Domain() {
+		if !isURI || domain != s.Domain() {
 			return chat.Room{}, chat.Refuse(chat.CodeNotFound, "there is no room %s in this pool", identity)
 		}
 		if r, ok := byID(id); ok {

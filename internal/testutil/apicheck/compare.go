@@ -13,6 +13,7 @@ import (
 func incompatibleChanges(released, current *apidiff.Module) []string {
 	released = withoutInternal(released)
 
+	renameRawMessage(released)
 	var changes []string
 	formerNames := map[*types.TypeName]*types.TypeName{}
 	for _, t := range keptTypes(released, current) {
@@ -34,6 +35,19 @@ func incompatibleChanges(released, current *apidiff.Module) []string {
 	changes = append(changes, incompatibleMessages(apidiff.ModuleChanges(released, current))...)
 	slices.Sort(changes)
 	return slices.Compact(changes)
+}
+
+// renameRawMessage gives json.RawMessage its name of Go 1.27, in which it is an alias of jsontext.Value.
+func renameRawMessage(released *apidiff.Module) {
+	jsontext := types.NewPackage("encoding/json/jsontext", "jsontext")
+	for _, p := range released.Packages {
+		for _, imported := range p.Imports() {
+			name, isType := imported.Scope().Lookup("RawMessage").(*types.TypeName)
+			if isType && imported.Path() == "encoding/json" && !name.IsAlias() {
+				redeclare(name, jsontext, "Value", name.Type())
+			}
+		}
+	}
 }
 
 func incompatibleMessages(report apidiff.Report) []string {

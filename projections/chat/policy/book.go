@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"iter"
+	"math/big"
 	"slices"
 
 	"parley/log/event"
@@ -54,7 +55,7 @@ type Book struct {
 	groupGrants    table.Keyed[event.Principal, Grant] // to groups and units
 
 	dir      *directory.Directory
-	hasGrant []bool // by the number of a group or unit, up to the last one with a grant; never changed in place
+	hasGrant *big.Int // a bit for the number of each group or unit with a grant, or nil; never changed in place
 
 	// Derived by settle from the tables and the two names: what applies to the pool and to users without a grant.
 	domain, site string
@@ -109,11 +110,10 @@ func (b *Book) Place(domain, site string) {
 }
 
 func (b *Book) indexGroupGrants() {
-	var hasGrant []bool
+	hasGrant := new(big.Int)
 	for g := range b.groupGrants.All() {
 		if ref, known := b.dir.Find(g.User); known {
-			hasGrant = append(hasGrant, make([]bool, max(0, int(ref)+1-len(hasGrant)))...)
-			hasGrant[ref] = true
+			hasGrant.SetBit(hasGrant, int(ref), 1)
 		}
 	}
 	b.hasGrant = hasGrant
@@ -163,7 +163,7 @@ func (b *Book) ChooseIn(user event.Principal, in []directory.Ref) Choice {
 }
 
 // HasGroupGrants reports whether a policy is granted to any group or unit.
-func (b *Book) HasGroupGrants() bool { return len(b.hasGrant) > 0 }
+func (b *Book) HasGroupGrants() bool { return b.hasGrant != nil && b.hasGrant.Sign() != 0 }
 
 // Covers reports whether a policy is granted to a group or unit, or to one that it is nested in.
 func (b *Book) Covers(p event.Principal) bool {
@@ -175,7 +175,7 @@ func (b *Book) Covers(p event.Principal) bool {
 }
 
 func (b *Book) isGrantee(ref directory.Ref) bool {
-	return int(ref) < len(b.hasGrant) && b.hasGrant[ref]
+	return b.hasGrant != nil && b.hasGrant.Bit(int(ref)) == 1
 }
 
 // Limits returns the configuration that applies to the pool.
