@@ -57,14 +57,21 @@ func mailServer(t *testing.T, dir string, nodes []server.NodeLine) {
 func proveMail(t *testing.T, dir string) {
 	t.Helper()
 	parley(t, 0, "--dir", dir, "feed", "set", "post", "--adapter", "smtp", "--option", "server=relay", "--option", "to=archive@contoso.test", "--every", "1s")
-	until(t, "mail is sent", func() bool {
-		var f adminapi.Feed
+	status := func() (f adminapi.Feed) {
 		if err := json.Unmarshal([]byte(parley(t, 0, "--dir", dir, "feed", "status", "post", "--json")), &f); err != nil {
 			t.Fatal(err)
 		}
-		return f.LastFile != ""
+		return f
+	}
+	until(t, "mail is sent", func() bool { return status().LastFile != "" })
+	until(t, "the feed is paused between two batches", func() bool { // it could still finish an open one
+		parley(t, 0, "--dir", dir, "feed", "pause", "post")
+		if status().CutFirst == 0 {
+			return true
+		}
+		parley(t, 0, "--dir", dir, "feed", "resume", "post")
+		return false
 	})
-	parley(t, 0, "--dir", dir, "feed", "pause", "post")
 	out := filepath.Join(t.TempDir(), "proof")
 	var text, errs strings.Builder
 	a := newApp(&text, &errs, "HOME="+t.TempDir())
