@@ -299,7 +299,7 @@ var waysToLoseAccess = map[string]func(*holder){
 
 // tableOfCredentials returns the rows of the manual's table, the heading first.
 func tableOfCredentials(t *testing.T) (rows [][]string) {
-	page, err := os.ReadFile("../../../docs/reference/sign-in.md")
+	page, err := os.ReadFile("../../../docs/administer/sign-in.md")
 	if err != nil {
 		t.Fatal(err)
 	}
