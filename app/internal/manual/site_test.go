@@ -132,7 +132,7 @@ func TestSearchPutsTheGuideFirst(t *testing.T) {
 			t.Errorf("%s finds %v, want %s first", query, results[:min(1, len(results))], want)
 		}
 	}
-	isRecipe := func(r result) bool { return strings.HasPrefix(r.URL, "/help/reference/identity-providers") }
+	isRecipe := func(r result) bool { return r.URL == "/help/administer/single-sign-on#keycloak" }
 	if !slices.ContainsFunc(search("SSO Session Max"), isRecipe) {
 		t.Error("a synonym hides the section that has the typed words")
 	}
