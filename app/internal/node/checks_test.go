@@ -23,9 +23,9 @@ func TestManualListsAllChecks(t *testing.T) {
 		return slices.Sorted(maps.Keys(found))
 	}
 	code := names("checks.go", `(?s)func \(n \*Node\) checks\(.*?\n}\n`, `\bName: +"([a-z-]+)"`)
-	manual := names("../../../docs/reference/nodes.md", `(?s)\| Check \| Warns .*?\n\n`,
+	manual := names("../../../docs/operate/monitoring.md", `(?s)\| Check \| Warns .*?\n\n`,
 		"(?m)^\\| `([a-z-]+)(?:NAME)?` ")
 	if len(code) == 0 || !slices.Equal(code, manual) {
-		t.Errorf("checks.go has\n%v\nand docs/reference/nodes.md has\n%v", code, manual)
+		t.Errorf("checks.go has\n%v\nand docs/operate/monitoring.md has\n%v", code, manual)
 	}
 }
