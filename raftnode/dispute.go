@@ -253,5 +253,5 @@ func (v *vouching) dispute(d *suffrage.Dispute) {
 	v.save()
 	v.changed()
 	v.node.logger.Error("this node accepts no commands, because two nodes have committed different events "+
-		"('parley manual reference/recovery#wrong-disks')", keyWhy, d.Why)
+		"('parley manual operate/disaster-recovery#wrong-disks')", keyWhy, d.Why)
 }

@@ -127,7 +127,7 @@ groups:
           summary: "{{ $labels.instance }} has damaged data, or its state differs from that of other nodes"
           description: >-
             `parley pool status` and the server log say what differs. Keep every data directory: it may have the only
-            copy of some messages. See 'parley manual reference/recovery'.
+            copy of some messages. See 'parley manual operate/disaster-recovery'.
       - alert: ParleyBackupOld
         expr: time() - max by (job) (parley_backup_last_success_timestamp_seconds) > 1.5 * max by (job) (parley_backup_interval_seconds > 0)
         for: 30m

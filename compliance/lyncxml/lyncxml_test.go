@@ -83,7 +83,7 @@ func TestGoldens(t *testing.T) {
 	}
 }
 
-// The document for its readers (docs/reference/feeds.md, Files; conversations.xsd).
+// The document for its readers (docs/spec/archive-formats.md; conversations.xsd).
 type (
 	doc struct {
 		Conversations []conversation `xml:"Conversation"`

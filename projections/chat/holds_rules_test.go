@@ -32,7 +32,7 @@ type saidMessage struct {
 	gone bool
 }
 
-// keeps returns the holds that keep a message, as docs/reference/retention.md says.
+// keeps returns the holds that keep a message, as docs/compliance/retention.md says.
 func (w *heldWorld) keeps(m *saidMessage) (names []string) {
 	room, _ := w.s.Room(m.room)
 	for name, h := range w.holds {

@@ -15,9 +15,9 @@ import (
 )
 
 var wallChanges = flag.Int("walls.changes", 100_000,
-	"random changes that take effect, to compare walls with a plain reading of docs/reference/information-barriers.md")
+	"random changes that take effect, to compare walls with a plain reading of docs/compliance/information-barriers.md")
 
-// plainWalls is docs/reference/information-barriers.md in the simplest way. It learns from the commands that were
+// plainWalls is docs/compliance/information-barriers.md in the simplest way. It learns from the commands that were
 // accepted, never from the events that the rules have added to them.
 type plainWalls struct {
 	walls     []*plainWall

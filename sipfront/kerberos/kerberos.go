@@ -51,7 +51,7 @@ func Load(file, host string) (*Acceptor, error) {
 	var found bool
 	if a.name, found = principalOf(a.keys, "sip", host); !found {
 		return nil, fmt.Errorf("%s has no key for a service sip/HOST, where HOST is the full name of this machine "+
-			"('parley manual reference/sign-in'): export one", file)
+			"('parley manual administer/sign-in'): export one", file)
 	}
 	return a, nil
 }

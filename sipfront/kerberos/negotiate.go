@@ -19,7 +19,7 @@ func LoadHTTP(file string) (*Acceptor, error) {
 	var found bool
 	if a.name, found = principalOf(a.keys, "HTTP", ""); !found {
 		return nil, fmt.Errorf("%s has no key for a service HTTP/HOST, where HOST is the host of the web client "+
-			"('parley manual reference/sign-in'): export one", file)
+			"('parley manual administer/sign-in'): export one", file)
 	}
 	return a, nil
 }

@@ -8201,7 +8201,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: The committed log for a backup, in pieces (/help/reference/backup)
+      summary: The committed log for a backup, in pieces (/help/operate/backup)
       tags:
         - Backup
       x-recorded: true

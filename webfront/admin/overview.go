@@ -93,7 +93,7 @@ func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
 			if v.What == string(roles.BackupRun) && !scheduled {
 				u.found.BackupAt, u.found.BackupBy = e.At.String(), e.By
 			}
-		case *event.CategoryCreated: // drills begin with one of their own (docs/reference/drills.md)
+		case *event.CategoryCreated: // drills begin with one of their own (docs/operate/drills.md)
 			if strings.HasPrefix(v.Info.Name, "drill-") && strings.HasSuffix(v.Info.Name, "-category") {
 				u.found.DrillAt, u.found.DrillBy = e.At.String(), e.By
 			}

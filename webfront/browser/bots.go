@@ -18,7 +18,7 @@ import (
 )
 
 // BotPrefix begins the path of requests by programs. Other than those of the page, they do not change
-// (docs/reference/bots.md).
+// (docs/administer/bots.md).
 const BotPrefix = "/bots/v1"
 
 // botRoomPrefix begins the paths that name their room. The token of one room uses them without that part.

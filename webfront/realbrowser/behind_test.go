@@ -116,7 +116,7 @@ func (n *nodes) until(what string, met func() bool) {
 	}
 }
 
-// bot is a program in the Lobby that does what docs/reference/bots.md says.
+// bot is a program in the Lobby that does what docs/administer/bots.md says.
 type bot struct {
 	*nodes
 	client      *http.Client

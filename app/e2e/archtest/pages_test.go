@@ -17,12 +17,14 @@ const topFolders = "app|cmd|compliance|docs|internal|log|projections|raftnode|se
 var (
 	project = os.DirFS("../../..")
 
-	fenced     = regexp.MustCompile("(?ms)^ *```.*?^ *```")
-	heading    = regexp.MustCompile(`(?m)^#+ (.+)$`)
-	notInSlug  = regexp.MustCompile(`[^\pL\pN_ -]`)
-	inlineCode = regexp.MustCompile("`[^`\n]+`")
-	link       = regexp.MustCompile(`\]\(([^):]+)\)`) // without those to other sites
-	sourcePath = regexp.MustCompile("[` ](?:\\./)?((?:" + topFolders + ")/[\\w./-]*)")
+	fenced      = regexp.MustCompile("(?ms)^ *```.*?^ *```")
+	heading     = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	mainHeading = regexp.MustCompile(`(?m)^## .+$`)
+	generated   = regexp.MustCompile(`(?ms)^<!-- [^\n]* -->\n.*?^<!-- (bench:)?end -->`)
+	notInSlug   = regexp.MustCompile(`[^\pL\pN_ -]`)
+	inlineCode  = regexp.MustCompile("`[^`\n]+`")
+	link        = regexp.MustCompile(`\]\(([^):]+)\)`) // without those to other sites
+	sourcePath  = regexp.MustCompile("[` ](?:\\./)?((?:" + topFolders + ")/[\\w./-]*)")
 )
 
 // readPages returns the pages of the manual by path, without their blocks of code.
@@ -48,7 +50,7 @@ func anchors(page string) (out []string) {
 }
 
 // Links lead to files and headings that exist, and so do paths in backticks. A path with NAME is a pattern.
-// The index links to every page of the manual but the decisions.
+// The index of each book links to all its pages.
 func TestLinksOfPages(t *testing.T) {
 	pages := readPages(t)
 	for name, text := range pages {
@@ -69,41 +71,73 @@ func TestLinksOfPages(t *testing.T) {
 				}
 			}
 		}
-		const index = "docs/README.md"
-		page, inManual := strings.CutPrefix(name, "docs/")
-		needsLink := inManual && name != index && path.Dir(page) != "develop/decisions"
-		if needsLink && !strings.Contains(pages[index], "]("+page+")") {
+		if index, page := indexOf(name); index != "" && !strings.Contains(pages[index], "]("+page+")") {
 			t.Errorf("%s has no link to %s", index, name)
 		}
 	}
 }
 
-// The guides stay short enough to be read. Words are counted as `wc -w` counts them in the Markdown source: everything
-// between white space is a word, also in headings, tables, commands and their output.
-func TestLengthOfGuides(t *testing.T) {
-	const wordsOfOne, wordsOfAll = 2_000, 45_000
-	folders := []string{"docs/start/", "docs/use/", "docs/administer/", "docs/operate/", "docs/compliance/"}
-	pages, total := manual.Pages(t), 0
-	for _, folder := range folders {
-		before := total
-		for _, page := range pages {
-			if !strings.HasPrefix(page.Name, folder) {
-				continue
-			}
-			words := len(strings.Fields(page.Text))
-			total += words
-			if words > wordsOfOne {
-				t.Errorf("%s has %d words, over %d: move details to docs/reference", page.Name, words, wordsOfOne)
-			}
-		}
-		if total == before {
-			t.Errorf("there is no guide in %s", folder)
+// indexOf returns the index that lists a page, and the link to the page from there. The index is empty if none does.
+func indexOf(name string) (index, link string) {
+	for _, book := range []string{"docs/develop/decisions/", "docs/develop/", "docs/spec/", "docs/"} {
+		if link, ok := strings.CutPrefix(name, book); ok && link != "README.md" {
+			return book + "README.md", link
 		}
 	}
-	if total > wordsOfAll {
-		t.Errorf("the guides have %d words, over %d: move details to docs/reference", total, wordsOfAll)
+	return "", ""
+}
+
+func isInMainBook(name string) bool {
+	return strings.HasPrefix(name, "docs/") && !strings.HasPrefix(name, "docs/spec/") &&
+		!strings.HasPrefix(name, "docs/develop/")
+}
+
+// The manual stays short enough to be read. Words are counted as `wc -w` counts them in the Markdown source, also in
+// headings, tables, commands and their output, but not in generated parts.
+func TestLengthOfTheManual(t *testing.T) {
+	const wordsOfATopic, wordsOfTheMainBook, wordsOfAllBooks = 3_000, 85_000, 150_000
+	const advice = "leave out what a message, a test or another page says"
+	mainBook, allBooks := 0, 0
+	for _, page := range manual.Pages(t) {
+		words := len(strings.Fields(generated.ReplaceAllString(page.Text, "")))
+		if strings.HasPrefix(page.Name, "docs/") {
+			allBooks += words
+		}
+		if !isInMainBook(page.Name) {
+			continue
+		}
+		mainBook += words
+		if words > wordsOfATopic {
+			t.Errorf("%s has %d words, over %d: %s", page.Name, words, wordsOfATopic, advice)
+		}
 	}
-	t.Logf("the guides have %d words", total)
+	if mainBook == 0 || mainBook > wordsOfTheMainBook || allBooks > wordsOfAllBooks {
+		t.Errorf("the main book may have %d words, and all books %d: %s", wordsOfTheMainBook, wordsOfAllBooks, advice)
+	}
+	t.Logf("the main book has %d words, and all books have %d", mainBook, allBooks)
+}
+
+// A topic has one page: first its tasks, then Details, then Limits.
+func TestLayoutOfTopics(t *testing.T) {
+	pageOfTopic := map[string]string{}
+	for name, text := range readPages(t) {
+		if !isInMainBook(name) {
+			continue
+		}
+		if other, exists := pageOfTopic[path.Base(name)]; exists {
+			t.Errorf("%s and %s have the same topic", name, other)
+		}
+		pageOfTopic[path.Base(name)] = name
+		sections := mainHeading.FindAllString(text, -1)
+		for _, last := range []string{"## Limits", "## Details"} {
+			if len(sections) > 0 && sections[len(sections)-1] == last {
+				sections = sections[:len(sections)-1]
+			}
+			if slices.Contains(sections, last) {
+				t.Errorf("%s: %s is out of order", name, last)
+			}
+		}
+	}
 }
 
 // The map in docs/develop/architecture.md has each folder of the top and of internal.

@@ -40,7 +40,7 @@ func ListTimelines(timelines []Timeline) string {
 
 // RemovalAdvice follows a sentence that names the backups of other timelines.
 const RemovalAdvice = "They keep erased messages. Once no pool needs a timeline, delete its .backup and .files " +
-	"files: their names have .tNUMBER, or no number for timeline 0 (/help/reference/backup#timelines)"
+	"files: their names have .tNUMBER, or no number for timeline 0 (/help/operate/backup#timelines)"
 
 // timelineInName returns the timeline of a file whose header cannot be read.
 func timelineInName(name string) uint64 {

@@ -60,7 +60,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 		"tools; only csv and jsonl include what happens outside rooms, such as what administrators read "+
 		"or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+
-		"('parley manual reference/feeds' lists the options of each format); can be repeated")
+		"('parley manual compliance/archiving#options-of-the-adapters' lists the options of each format); "+
+		"can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "reveal nothing of other rooms and people, as for the other "+
 		"party of a dispute; the pool's index proves that nothing is missing")
 	hold := cmd.Flags().String("hold", "", "export what this legal `HOLD` covers, with its terms and marks, in the "+

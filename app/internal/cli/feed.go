@@ -98,7 +98,8 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of adapter for a new feed, which determines the output "+
 		"format: "+formats+"; or syslog, for security events without messages")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter "+
-		"('parley manual reference/feeds' lists the options of each adapter); can be repeated; "+
+		"('parley manual compliance/archiving#options-of-the-adapters' lists the options of each adapter); "+
+		"can be repeated; "+
 		"NAME= removes the option")
 	cmd.Flags().StringSliceVar(&rooms, "room", nil, "deliver only events of these `ROOMS`; \"\" for all")
 	cmd.Flags().StringSliceVar(&categories, "category", nil, "deliver only events of rooms of these `CATEGORIES`; \"\" for all")

@@ -223,7 +223,8 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 	switch {
 	case errors.Is(err, event.ErrCorrupt) && !advised:
 		return fmt.Errorf("%s: the log in %s is damaged (what to do: "+
-			"'parley manual reference/recovery#a-damaged-data-directory'): %w", what, strings.Join(dirs, " or "), err)
+			"'parley manual operate/disaster-recovery#rescue-a-damaged-single-server'): %w",
+			what, strings.Join(dirs, " or "), err)
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
 	}

@@ -99,9 +99,9 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/session", purpose: "Sign in; the answer sets the cookie", body: `{"address":"alice","password":"parley"}`, shown: true},
 	{route: "POST /chat/v1/session/link", purpose: "Set a password with the `link` of `parley user password-link` (what follows `#password=`) and `password`, and sign in", unsent: true},
 	{route: "POST /chat/v1/session/forgot", body: `{"address":"alice"}`, unsent: true,
-		purpose: "Ask for a [password link by mail](../reference/sign-in.md#forgotten-passwords)"},
+		purpose: "Ask for a [password link by mail](../administer/sign-in.md#forgotten-passwords)"},
 	{route: "POST /chat/v1/session/kerberos",
-		purpose: "Sign in with [a Kerberos ticket](../reference/sign-in.md#kerberos-in-the-browser), " +
+		purpose: "Sign in with [a Kerberos ticket](../administer/sign-in.md#set-up-kerberos), " +
 			"as `curl --negotiate -u :` sends it", unsent: true},
 	{route: "POST /chat/v1/session/factor", body: `{"code":"123456"}`, unsent: true,
 		purpose: "Finish a sign-in that rule I3 has refused, " +
@@ -156,12 +156,12 @@ var pageExamples = []example{
 		"instead of `joined` and `left`"},
 	{route: "PUT /chat/v1/presence", query: "?tab=1&person=bob@contoso.test",
 		purpose: "Name up to 100 people for the stream with that `tab`. Its events `presence` then have their " +
-			"[status](../reference/web-client.md#presence): `connected`, `away`, `busy`, `do_not_disturb`, " +
+			"[status](../use/web-client.md#presence): `connected`, `away`, `busy`, `do_not_disturb`, " +
 			"`offline`, or empty if it is not known"},
 	{route: "POST /chat/v1/rooms/{room}/enter", purpose: "Enter a room"},
 	{route: "PUT /chat/v1/rooms/{room}/follow", purpose: "Follow a room, or stop that", body: `{"follow":true}`},
 	{route: "PUT /chat/v1/rooms/{room}/mark",
-		purpose: "Change the room in one's [list](../reference/web-client.md#the-list-of-rooms): `joined`, " +
+		purpose: "Change the room in one's [list](../use/web-client.md#arrange-many-rooms): `joined`, " +
 			"`favourite`, `notify` (`all`, `mentions`, `none`), or `unread_from` a message", body: `{"joined":true}`},
 	{route: "GET /chat/v1/rooms/{room}/members", query: "?find=a",
 		purpose: "Who has a role in a room or has joined it; with `count=true` only their number"},
@@ -172,7 +172,7 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/rooms/{room}/posts", body: `{"key":"k1","text":"Hello"}`,
 		purpose: "Post; a request with the same key posts once. " +
 			"With `reply_to` and `thread_only`, the message is shown only in its thread, " +
-			"where [replies fold](../reference/web-client.md#threads)"},
+			"where [replies fold](../use/web-client.md#threads)"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
 	{route: "GET /chat/v1/rooms/{room}/history", query: "?before=3&limit=50",
 		purpose: "Messages: the newest, or those `before` or `after` one. With `fold=true`, replies with `in_thread` " +
@@ -209,7 +209,7 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},
 	{route: "GET /chat/v1/files/{file}/{name}",
-		purpose: "Download a file; with `show=viewer`, [open it](../reference/web-client.md#viewers)"},
+		purpose: "Download a file; with `show=viewer`, [open it](../use/web-client.md#share-a-file)"},
 	{route: "GET /chat/v1/me/sign-ins", purpose: "The user's browsers, SIP devices and bots"},
 	{route: "DELETE /chat/v1/me/sign-ins/{id}", purpose: "End one of them", unsent: true},
 	{route: "PUT /chat/v1/me/password", purpose: "Change the password; the answer sets a new cookie", body: `{"old":"parley","new":"a longer one"}`, unsent: true},
@@ -248,7 +248,8 @@ var botExamples = []example{
 	{route: "GET /bots/v1/history", purpose: "Some messages, by their ids", query: "?ids=1,2"},
 	{route: "DELETE /bots/v1/pins/{message}", purpose: "Unpin a message"},
 	{route: "DELETE /bots/v1/messages/{message}", purpose: "Withdraw a message"},
-	{route: "POST /hooks/{token}", purpose: "An [incoming webhook](bots.md#incoming-webhooks), as in Slack",
+	{route: "POST /hooks/{token}", purpose: "An [incoming webhook]" +
+		"(../administer/bots.md#connect-a-system-that-posts-to-slack-or-teams), as in Slack",
 		body: `{"text":"*Disk* is full"}`},
 	{route: "POST /bots/v1/files", purpose: "Upload a file for a message", query: "?name=build.log", body: "all green"},
 	{route: "DELETE /bots/v1/token", purpose: "Revoke the token"},

@@ -86,5 +86,5 @@ func TestDrillsPage(t *testing.T) {
 		}
 		text += tableRow(literal(d.Name), d.Does, fmt.Sprint(cmp.Or(d.Nodes, 3)), on)
 	}
-	generated(t, "drills.md", "drills", text)
+	generated(t, "../operate/drills.md", "drills", text)
 }

@@ -38,5 +38,5 @@ func Damaged(dir string, err error) error {
 	reason, _, _ := strings.Cut(err.Error(), "\n") // what follows comes from closing the log
 	return advised{class.Errorf(err, "%s is damaged, and the node cannot vote or serve without it. Keep the data directory. If other nodes of the pool run, start this one with an empty directory: "+
 		"they send it everything. If none can, make the pool again with `parley backup restore`. "+
-		"See 'parley manual reference/recovery#a-damaged-data-directory'. The reason: %s", what, reason)}
+		"See 'parley manual operate/disaster-recovery#rescue-a-damaged-single-server'. The reason: %s", what, reason)}
 }

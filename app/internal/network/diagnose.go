@@ -118,7 +118,8 @@ func (e evidence) diverged() (causes []Cause) {
 		if diverged && !e.hasReturned(node) {
 			causes = append(causes, Cause{Kind: Diverged, Nodes: []event.NodeID{node},
 				Text: fmt.Sprintf("%s has committed other events than the pool: keep its data directory, which may "+
-					"have the only right history, and see 'parley manual reference/recovery#wrong-disks'", node)})
+					"have the only right history, and see 'parley manual operate/disaster-recovery#wrong-disks'",
+					node)})
 		}
 	}
 	return causes
@@ -161,7 +162,7 @@ func (e evidence) absent(faulty map[Kind][]link) []Cause {
 		cause.SeenBy = direct[0].Node
 		cause.Text = Are(cause.Nodes, "does not answer", "do not answer") + e.at(cause.Nodes, peerPort) +
 			", and this node has moved. If all nodes have moved, they need their new addresses " +
-			"('parley manual reference/recovery#a-new-address')"
+			"('parley manual operate/high-availability#change-a-nodes-address')"
 		return []Cause{cause}
 	}
 	hasMajority := PoolSpareVoters(e.views) >= 0

@@ -60,7 +60,7 @@ func returnedText(nodes []event.NodeID, report adminapi.ReturnedNode) string {
 	case adminapi.HistoryDiffers:
 		return history + "differs, and " + form("it holds ", "each holds ") + messagesText(report.Messages) +
 			" that the pool lacks: run `parley pool rejoin` on " + form("its machine", "their machines") +
-			" ('parley manual reference/recovery#a-node-that-a-recovery-left-out')"
+			" ('parley manual operate/two-sites#a-node-that-a-recovery-left-out')"
 	}
 	return history + "has not been compared with the pool's yet"
 }

@@ -28,7 +28,7 @@ func (n *Node) electionTakes() time.Duration {
 	return n.cfg.Raft.HeartbeatTimeout + n.raft.Grace() + 4*time.Second
 }
 
-// checks are the conditions of /readyz: whether people can chat on this node. docs/reference/nodes.md lists them.
+// checks are the conditions of /readyz: whether people can chat on this node. docs/operate/monitoring.md lists them.
 func (n *Node) checks() []ops.Check {
 	type check = func(context.Context) error
 	quick := func(problem func() error) check { return func(context.Context) error { return problem() } }

@@ -58,7 +58,7 @@ func (e *RollbackError) Error() string {
 	if e.Recovered {
 		return e.Finding() + ": the pool seems to be recovered without these nodes, so nothing is written there. " +
 			"Keep clients away from them and run `parley pool rejoin` on each, or see " +
-			"'parley manual reference/recovery#a-node-that-a-recovery-left-out'"
+			"'parley manual operate/two-sites#a-node-that-a-recovery-left-out'"
 	}
 	return e.Finding() + ": this pool runs on an old copy of its data, or a clone of it runs too. " +
 		"Nothing is written there until the pool has begun a new timeline"

@@ -108,7 +108,7 @@ func Verify(ctx context.Context, log Log, last event.Offset, progress func(event
 	if wrong := checks.LastWrong; err == nil && checks.Wrong > 0 {
 		err = class.Errorf(ErrWrongRoot, "%d of %d roots of the verifiable index do not follow from the events, "+
 			"and %s recorded the last wrong one in event %d "+
-			"('parley manual reference/recovery#a-wrong-root-of-the-index')",
+			"('parley manual operate/troubleshooting#a-wrong-root-of-the-index')",
 			checks.Wrong, checks.Roots, wrong.Node, wrong.Offset)
 	}
 	return checks.Roots, err

@@ -8,7 +8,7 @@ import (
 	"parley/projections/chat"
 )
 
-// Reason says why a listener can hear no more. Clients are told these words (docs/reference/bots.md).
+// Reason says why a listener can hear no more. Clients are told these words (docs/administer/bots.md).
 type Reason string
 
 // The reasons. A session that ends under a listener gives its own, as event.PartKicked and event.PartDisabled do for a bot.

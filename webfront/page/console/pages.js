@@ -46,7 +46,7 @@ export const pages = [
   { ...approvals, help: "/help/compliance/four-eyes" },
   { ...walls, help: "/help/compliance/information-barriers" },
   { ...insiderLists, help: "/help/compliance/investigations#make-an-insider-list" },
-  { ...contentPolicies, help: "/help/compliance/supervision#flag-warn-of-or-block-words" },
+  { ...contentPolicies, help: "/help/compliance/content-policies#flag-warn-of-or-block-words" },
   { ...supervisions, help: "/help/compliance/supervision#supervise-a-group" },
   { ...activity, help: "/help/compliance/investigations#review-the-audit-log" },
 

@@ -60,7 +60,7 @@ func SayNotes(sh *shell.Shell, r backup.Restored) {
 	}
 	if r.LaterKeys {
 		sh.Say("NOTE: the key file has a key that was not in use at the restored moment. If that key replaced a " +
-			"stolen one, the revocation is lost: repeat it ('parley manual reference/secrets#a-stolen-key')")
+			"stolen one, the revocation is lost: repeat it ('parley manual administer/security#revoke-a-stolen-key')")
 	}
 	if r.NewKey {
 		sh.Say("NOTE: the key that signed checkpoints is missing, so no signature of it leads to the new one: "+

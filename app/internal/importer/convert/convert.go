@@ -1,5 +1,5 @@
 // Package convert writes the file of `parley data convert`: what another chat system has, as an export file that `parley data import`
-// takes (docs/reference/migration.md). A package for each system reads its data and hands the rows to a Writer, in any
+// takes (docs/administer/imports.md). A package for each system reads its data and hands the rows to a Writer, in any
 // order.
 //
 // The same source gives the same bytes. Accounts, rooms and the names of files are held in memory; messages are sorted on disk.

@@ -12,7 +12,7 @@ import (
 )
 
 // A source only says what it knows of its people. Who they are in the pool is for the import to find
-// (docs/reference/migration.md, Who is who).
+// (docs/administer/imports.md, Who is who).
 
 // User adds somebody who has the address in the source. One who is disabled and has no id gets no account. Of several with
 // one address the first that is enabled counts.

@@ -1,5 +1,5 @@
 // Package lync reads what Microsoft's Persistent Chat Server has written: its compliance files, and the times and texts that these
-// have in common with its database (package mgc). docs/reference/migration.md says what Microsoft documents of them,
+// have in common with its database (package mgc). docs/spec/import-sources.md says what Microsoft documents of them,
 // and what is inferred.
 package lync
 

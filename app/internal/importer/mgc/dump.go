@@ -58,7 +58,7 @@ type dump struct {
 func openDump(ctx context.Context, dir string, w *convert.Writer) (*dump, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return nil, errors.New("this is a file; name the directory that the script of " +
-			"'parley manual reference/migration' has written. " +
+			"'parley manual administer/migrate-from-persistent-chat' has written. " +
 			"The zip of Export-CsPersistentChatData cannot be read, because its form is not published")
 	}
 	if strings.HasSuffix(filepath.Clean(dir), ".partial") {
@@ -101,7 +101,7 @@ func (d *dump) each(t table, visit func(*row) error) error {
 		return nil
 	case len(files) == 0:
 		return fmt.Errorf("there is no file %s.csv; the script of "+
-			"'parley manual reference/migration' writes one for each table", t.name)
+			"'parley manual administer/migrate-from-persistent-chat' writes one for each table", t.name)
 	case len(files) > 1:
 		return fmt.Errorf("both %s and %s have the table %s; keep one", files[0], files[1], t.name)
 	}

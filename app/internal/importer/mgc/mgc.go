@@ -1,6 +1,6 @@
 // Package mgc converts the database of Microsoft's Persistent Chat Server 2013 and 2015, as the script
 // docs/administer/Dump-Mgc.ps1 dumps it: a directory with a CSV file for each table, and the file share as "files".
-// docs/reference/migration.md says which facts Microsoft documents, and how the others are checked against the data.
+// docs/spec/import-sources.md says which facts Microsoft documents, and how the others are checked against the data.
 //
 // Where a right is in doubt it is not given: a role is left out, a room is secret, and a denial stops the conversion.
 package mgc

@@ -80,7 +80,7 @@ func doubtClock(st *chat.State, own, pool event.Time) error {
 func (a *Agent) LogTimeProblem() error { return logTimeProblem(a.State(), a.Raft.Now()) }
 
 func logTimeProblem(st *chat.State, now event.Time) error {
-	const manual = "see `parley manual operate/troubleshooting#correct-a-wrong-clock`"
+	const manual = "see `parley manual operate/clocks#correct-a-wrong-clock`"
 	ahead := time.Duration(st.LogTime() - now).Round(time.Second)
 	switch {
 	case st.StandsStill(now):

@@ -15,7 +15,7 @@ import (
 const (
 	rootEvery       = 24 * time.Hour
 	wrongRootWarns  = 7 * 24 * time.Hour // after a later root has agreed
-	wrongRootAdvice = "see `parley manual reference/recovery#a-wrong-root-of-the-index`"
+	wrongRootAdvice = "see `parley manual operate/troubleshooting#a-wrong-root-of-the-index`"
 )
 
 // CommitIndex records a fresh root of the verifiable index, for a proof. It returns the index at a marker that follows

@@ -78,7 +78,7 @@ func (s situation) objection(o orders.Order) string {
 			disk, contradicts := s.claims[id].Contradicts[other]
 			if contradicts && disk == s.claims[other].Disk.ID && slices.Contains(o.Survivors, id) {
 				return fmt.Sprintf("%s and %s have committed different events. Choose one history, and stop the "+
-					"other nodes ('parley manual reference/recovery#wrong-disks')", id, other)
+					"other nodes ('parley manual operate/disaster-recovery#wrong-disks')", id, other)
 			}
 		}
 		if !slices.Contains(o.Survivors, id) && (len(s.members) == 0 || slices.Contains(s.members, id)) {

@@ -13,7 +13,7 @@ import (
 
 // Rivals says that the nodes are two pools.
 func (p *Pool) Rivals() error {
-	const advice = ". To get the data back, see 'parley manual reference/recovery#an-empty-pool'"
+	const advice = ". To get the data back, see 'parley manual operate/disaster-recovery#an-empty-pool'"
 	switch older, newer := p.raft.Rivals(); {
 	case len(older) > 0:
 		return errors.New("this pool was formed anew on empty disks, and " + network.Are(older, "has", "have") +
@@ -84,7 +84,7 @@ func disputeAdvice(outvoted []event.NodeID) string {
 	if len(outvoted) > 0 {
 		advice += ". " + network.Are(outvoted, "is", "are") + " in the minority, but may have the only right history"
 	}
-	return advice + " ('parley manual reference/recovery#wrong-disks')"
+	return advice + " ('parley manual operate/disaster-recovery#wrong-disks')"
 }
 
 // Halted says that the pool accepts no commands because of a dispute.

@@ -11,7 +11,7 @@ import (
 	"parley/projections/chat/internal/barriers"
 )
 
-// A wall keeps two sides apart (docs/reference/information-barriers.md). This file has the walls themselves.
+// A wall keeps two sides apart (docs/compliance/information-barriers.md). This file has the walls themselves.
 // wallsides.go has what they allow, wallguard.go what follows from them in a decision, and crossings.go the exceptions
 // for one person.
 

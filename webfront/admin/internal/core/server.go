@@ -107,7 +107,7 @@ func (a *Server) NameNodeIn(err error) error {
 	node := a.Pool.Node().Node
 	if errors.Is(err, event.ErrCorrupt) {
 		return fmt.Errorf("the log of node %s is damaged "+
-			"('parley manual reference/recovery#a-damaged-data-directory'): %w", node, err)
+			"('parley manual operate/disaster-recovery#rescue-a-damaged-single-server'): %w", node, err)
 	}
 	return fmt.Errorf("%s: %w", node, err)
 }

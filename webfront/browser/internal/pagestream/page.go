@@ -57,7 +57,7 @@ type Told struct {
 	Mentions map[event.RoomID][]uint64 `json:"mentions,omitempty"` // with state: messages that mention one and are unread or were skipped
 	Gone     []event.RoomID            `json:"gone,omitempty"`
 	Aside    map[event.RoomID][]uint64 `json:"aside,omitempty"`
-	Reason   string                    `json:"reason,omitempty"` // with end and expelled (docs/reference/bots.md)
+	Reason   string                    `json:"reason,omitempty"` // with end and expelled (docs/administer/bots.md)
 
 	Reactions map[uint64]*view.Reactions `json:"reactions,omitempty"` // with the type reactions: all that these messages have now
 

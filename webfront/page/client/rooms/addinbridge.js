@@ -1,5 +1,5 @@
 // What an add-in may do, and the messages between the web client and a trusted one
-// (docs/reference/web-client.md, Add-ins).
+// (docs/administer/rooms.md).
 
 /**
  * @typedef {object} Context

@@ -1,5 +1,5 @@
 // Package mgctest makes up the database of a Persistent Chat server, and writes it as the script in
-// docs/reference/migration.md does. Its memory does not grow with the number of messages.
+// docs/administer/Dump-Mgc.ps1 does. Its memory does not grow with the number of messages.
 //
 // The firm's domain is contoso.test, and its people are user1, user2 and so on. Every 20th has left. Room n, from 1, is open, closed
 // or secret as n divided by 3 leaves 1, 2 or 0; user1 is a member of all. The group Contractors, with every 10th user, is denied.
