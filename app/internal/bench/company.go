@@ -26,6 +26,8 @@ const (
 	companyNodes = company.Nodes
 	companySeed  = 1
 	mostHours    = 24 // of the model's rates in one run: each process of clients has all acts in memory
+	// defaultAtOnce is so many people that they wait in the nodes' queues, and more would not sign in sooner.
+	defaultAtOnce = 1500
 	// Connections of one process, which may have 20,000 open files.
 	nodeConnections  = 19_000
 	crowdConnections = 10_000
@@ -78,6 +80,7 @@ func newFirm(o *options, contacts int) *firm {
 	f := &firm{options: o, model: m, pool: filepath.Join(o.dir, "company")}
 	f.plan = company.Plan{Percent: o.percent, Seed: companySeed, CA: filepath.Join(f.pool, pooldir.CAFile),
 		Stay: m.Connected > (companyNodes-1)*nodeConnections, Parts: max(2, (m.Connected+crowdConnections-1)/crowdConnections)}
+	f.plan.AtOnce = cmp.Or(o.atOnce, defaultAtOnce)
 	if o.oneNode {
 		m.OneNode, f.plan.StandInsOf, f.plan.Parts = true, f.pool, companyNodes-1
 	}

@@ -78,6 +78,7 @@ type options struct {
 	oneNode bool          // company: stand-ins replace all nodes but the first
 
 	contacts int // company: of each SIP user, in a second run
+	atOnce   int // company: people who sign in at the same time
 
 	age age.Options
 
@@ -167,13 +168,14 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		"company: how long its day is played; age: how long a node rests before its memory is read")
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). "+
-		"The first is that of the day; each other one is played for a tenth of it if it is 10, "+
-		"or above those that met the targets and below those that missed them", o.setRates)
+		"The first is that of the day; each other one is played for a tenth of it. "+
+		"A multiple other than 10 is skipped if the pool kept up with a higher one, or fell behind at a lower one", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
 	fs.BoolVar(&o.oneNode, "one-node", false,
 		"company: run one real node with a quarter of the clients; stand-ins forward the commands of the other people")
 	fs.IntVar(&o.contacts, "contacts", 0,
 		"company: play it again with `N` contacts for each SIP user (the model has 80), and compare the processor time")
+	fs.IntVar(&o.atOnce, "at-once", defaultAtOnce, "company: `N` people sign in at the same time")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
 		if err := fs.Parse(rest); errors.Is(err, flag.ErrHelp) {
@@ -195,6 +197,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 		if o.contacts < 0 || o.contacts > chat.MaxContacts {
 			fmt.Fprintf(stderr, "parley-bench: --contacts must be 0 to %d\n", chat.MaxContacts)
+			return exitUsage
+		}
+		if o.atOnce < 1 {
+			_, _ = fmt.Fprintln(stderr, "parley-bench: --at-once must be at least 1")
 			return exitUsage
 		}
 		if o.oneNode && (o.kill || o.contacts > 0) {

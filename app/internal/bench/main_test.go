@@ -214,7 +214,7 @@ func TestReport(t *testing.T) {
 	if err := r.add("nothing", "", "", series{value: []float64{1}, baseline: []float64{0}}, nil, ""); err == nil {
 		t.Error("a ratio without a baseline was reported")
 	}
-	if !strings.Contains(out.String(), "target value ≤ 15: MISSED") || !strings.Contains(out.String(), "ratio 2 [1..3] to 10") {
+	if strings.Contains(out.String(), "target") || !strings.Contains(out.String(), "ratio 2 [1..3] to 10") {
 		t.Errorf("printed:\n%s", out.String())
 	}
 	r.note("beware")

@@ -87,7 +87,8 @@ func (r *report) state(name string, value float64, unit string, t *target) error
 	return r.print(figure{Bench: r.bench, Name: name, Value: value, Unit: unit, Rounds: 1}, t)
 }
 
-// print compares a figure with its target, if it has one, and prints it.
+// print prints a figure. Only the JSON form compares it with its target, because released versions have these fields.
+// The targets were set for one machine, and mean nothing on another.
 func (r *report) print(f figure, t *target) error {
 	if t != nil {
 		v := f.Ratio
@@ -110,11 +111,11 @@ func (r *report) print(f figure, t *target) error {
 		return err
 	}
 	if f.Against == "" {
-		_, err := fmt.Fprintf(r.out, "%-8s %-72s %8s %s%s\n", f.Bench, f.Name, number(f.Value), f.Unit, f.verdict())
+		_, err := fmt.Fprintf(r.out, "%-8s %-72s %8s %s\n", f.Bench, f.Name, number(f.Value), f.Unit)
 		return err
 	}
-	_, err := fmt.Fprintf(r.out, "%-8s %-44s %10s %-18s ratio %s to %s (%s)%s%s\n", f.Bench, f.Name, number(f.Value), f.Unit,
-		f.ratio(), number(f.Baseline), f.Against, f.verdict(), prefixed("; ", f.Note))
+	_, err := fmt.Fprintf(r.out, "%-8s %-44s %10s %-18s ratio %s to %s (%s)%s\n", f.Bench, f.Name, number(f.Value),
+		f.Unit, f.ratio(), number(f.Baseline), f.Against, prefixed("; ", f.Note))
 	return err
 }
 
@@ -123,16 +124,6 @@ func (f *figure) ratio() string {
 		return number(f.Ratio)
 	}
 	return fmt.Sprintf("%s [%s..%s]", number(f.Ratio), number(f.RatioMin), number(f.RatioMax))
-}
-
-func (f *figure) verdict() string {
-	switch {
-	case f.Met == nil:
-		return ""
-	case *f.Met:
-		return "; target " + f.Target + ": met"
-	}
-	return "; target " + f.Target + ": MISSED"
 }
 
 func prefixed(p, s string) string {

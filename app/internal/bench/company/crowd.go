@@ -16,12 +16,8 @@ import (
 	"parley/internal/base/wait"
 )
 
-const (
-	// atOnce is how many people of a crowd sign in at a time before the day.
-	atOnce = 32
-	// patience is how long a crowd waits while none of its people gets any further.
-	patience = 3 * time.Minute
-)
+// patience is how long a crowd waits while none of its people gets any further.
+const patience = 3 * time.Minute
 
 // Node has the addresses of a node.
 type Node struct{ SIPS, HTTPS string }
@@ -34,6 +30,7 @@ type Plan struct {
 	CA          string // file with the pool's authority
 	Stay        bool   // people wait for their node when it is gone, because the others have no room for them
 	Contacts    int    // of each SIP user
+	AtOnce      int    // people of all crowds who sign in at the same time before the day
 	Part, Parts int
 
 	// StandInsOf is the directory of a pool of which only the first node runs; empty: all run. Each crowd then has the
@@ -115,10 +112,13 @@ func trusting(roots *x509.CertPool) *tls.Config {
 func (c *Crowd) Enter(ctx context.Context) error {
 	c.owed.Add(int64(len(c.people)))
 	go func() {
-		door := make(chan struct{}, atOnce)
+		signingIn := make(chan struct{}, max(1, c.plan.AtOnce/c.plan.Parts))
 		for _, p := range c.people {
-			door <- struct{}{}
-			go p.live(ctx, func() { <-door; c.owed.Add(-1) })
+			signingIn <- struct{}{}
+			go p.live(ctx, func() {
+				<-signingIn
+				c.owed.Add(-1)
+			})
 		}
 	}()
 	return c.Rest(ctx)
