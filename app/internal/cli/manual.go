@@ -53,20 +53,20 @@ func (a *app) listManual() error {
 }
 
 func (a *app) printManualPage(pointer string) error {
-	name, anchor, _ := strings.Cut(pointer, "#")
-	found := manual.Find(name)
+	name, _, _ := strings.Cut(pointer, "#")
+	found := manual.Find(pointer)
 	if len(found) == 0 {
 		return shell.Usagef("manual: there is no page %q; 'parley manual' lists the pages%s",
 			name, typos.DidYouMean(similarPages(name)))
 	}
 	if len(found) > 1 {
 		var names []string
-		for _, page := range found {
-			names = append(names, page.Name)
+		for _, match := range found {
+			names = append(names, match.Page.Name)
 		}
 		return shell.Usagef("manual: %q can mean %s", name, strings.Join(names, " or "))
 	}
-	page := found[0]
+	page, anchor := found[0].Page, found[0].Anchor
 	markdown, ok := page.Markdown(anchor)
 	if !ok {
 		return shell.Usagef("manual: the page %s has no section %q", page.Name, anchor)

@@ -7,14 +7,12 @@ package manual
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 
 	"parley"
 )
-
-// indexFile is the first page. Its lists of links are the navigation.
-const indexFile = "docs/README.md"
 
 // Page is one Markdown file of the manual.
 type Page struct {
@@ -51,26 +49,8 @@ func nameOf(file string) string {
 	return strings.TrimPrefix(name, "docs/")
 }
 
-// movedPages has the pages of earlier releases that now have another name, or are part of another page.
-var movedPages = map[string]string{
-	"reference/compliance-console": "reference/audit-records",
-	"reference/console":            "administer/console",
-	"reference/certificates":       "operate/certificates",
-	"reference/destinations":       "reference/backup",
-	"reference/archive-formats":    "spec/archive-formats",
-	"reference/events":             "spec/events",
-	"reference/export-format":      "spec/export-format",
-	"reference/index-format":       "spec/index-format",
-	"reference/proof":              "spec/proof",
-	"reference/protocol":           "spec/protocol",
-	"reference/supervision-format": "spec/supervision-format",
-}
-
-// pageNamed returns the page with exactly this name, or the one that it has moved into, or nil.
+// pageNamed returns the page with exactly this name, or nil.
 func pageNamed(name string) *Page {
-	if now, moved := movedPages[name]; moved {
-		name = now
-	}
 	for _, page := range pages() {
 		if page.Name == name {
 			return page
@@ -79,19 +59,40 @@ func pageNamed(name string) *Page {
 	return nil
 }
 
-// Find returns the pages that a person may mean: the page with this name or file, such as "operate/backup" or
-// "docs/operate/backup.md", or else all pages whose name ends with it, such as "backup".
-func Find(name string) (found []*Page) {
-	name = nameOf(name)
-	if page := pageNamed(name); page != nil {
-		return []*Page{page}
-	}
-	for _, page := range pages() {
-		if path.Base(page.Name) == name {
-			found = append(found, page)
+// Match is a page, and the anchor of the section that was asked for. The page may lack that section.
+type Match struct {
+	Page   *Page
+	Anchor string
+}
+
+// Find returns what a person may mean by PAGE or PAGE#ANCHOR. PAGE is a name or a file, such as "operate/backup" or
+// "docs/operate/backup.md", or the end of a name, such as "backup". Names of earlier releases lead to their subject.
+func Find(pointer string) (found []Match) {
+	wanted := parsePlace(pointer)
+	for _, name := range fullNames(nameOf(wanted.page)) {
+		page, anchor := locate(place{name, wanted.anchor})
+		if match := (Match{page, anchor}); !slices.Contains(found, match) {
+			found = append(found, match)
 		}
 	}
 	return found
+}
+
+// fullNames returns the names of pages that a name, or the end of a name, stands for. Present names come before
+// earlier ones.
+func fullNames(name string) (names []string) {
+	if page, _ := locate(place{page: name}); page != nil {
+		return []string{name}
+	}
+	for _, page := range pages() {
+		if path.Base(page.Name) == name {
+			names = append(names, page.Name)
+		}
+	}
+	if len(names) > 0 {
+		return names
+	}
+	return earlierNamesEndingWith(name)
 }
 
 // Title returns the first heading of the page.

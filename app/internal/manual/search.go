@@ -30,7 +30,7 @@ type searchable struct {
 
 var searchIndex = sync.OnceValue(func() (all []searchable) {
 	for _, page := range pages() {
-		if page.file == indexFile {
+		if page.isIndex() {
 			continue // it only repeats the titles
 		}
 		sections := page.document().sections
@@ -45,11 +45,11 @@ var searchIndex = sync.OnceValue(func() (all []searchable) {
 	return all
 })
 
-// weightOf ranks the guides above the reference, and the reference above the pages for programmers.
+// weightOf ranks the topics above the reference, and the reference above the changelog and the other books.
 func weightOf(page *Page) int {
 	folder, _, _ := strings.Cut(page.Name, "/")
 	switch {
-	case folder == "spec" || folder == "develop" || !strings.HasPrefix(page.file, "docs/"):
+	case page.book() != mainBook || !strings.HasPrefix(page.file, "docs/"):
 		return 1
 	case folder == "reference":
 		return 2
@@ -82,7 +82,8 @@ var synonyms = map[string]string{
 }
 
 // search returns the best sections for a bounded query: first with the manual's terms, then as it was typed.
-func search(query string) []result {
+// It searches only the main book, unless allBooks is set.
+func search(query string, allBooks bool) []result {
 	var typed, terms []string
 	for word := range strings.FieldsSeq(strings.ToLower(query)) {
 		if word = strings.TrimFunc(word, unicode.IsPunct); word != "" {
@@ -90,11 +91,11 @@ func search(query string) []result {
 			terms = append(terms, cmp.Or(synonyms[word], word))
 		}
 	}
-	results := searchWords(terms)
+	results := searchWords(terms, allBooks)
 	if slices.Equal(typed, terms) {
 		return results
 	}
-	for _, further := range searchWords(typed) {
+	for _, further := range searchWords(typed, allBooks) {
 		isListed := slices.ContainsFunc(results, func(r result) bool { return r.URL == further.URL })
 		if !isListed && len(results) < maxResults {
 			results = append(results, further)
@@ -105,7 +106,7 @@ func search(query string) []result {
 
 // searchWords returns the best sections that contain all words, which are in lower case. Sections that have them as
 // whole words come first.
-func searchWords(words []string) (results []result) {
+func searchWords(words []string, allBooks bool) (results []result) {
 	if len(words) == 0 {
 		return nil
 	}
@@ -115,6 +116,9 @@ func searchWords(words []string) (results []result) {
 	}
 	var found []scored
 	for _, candidate := range searchIndex() {
+		if !allBooks && candidate.page.book() != mainBook {
+			continue
+		}
 		if anywhere := candidate.score(words, strings.Count); anywhere > 0 {
 			found = append(found, scored{candidate, candidate.score(words, countWhole), anywhere})
 		}

@@ -35,19 +35,29 @@ var (
 
 // view is what the layout shows: a page, the results of a search, or that there is no such page.
 type view struct {
-	Title    string
-	Page     *Page
-	Article  template.HTML
-	Outline  []outlineEntry
-	Query    string
-	Results  []result
-	NotFound bool
+	Title     string
+	Page      *Page
+	Article   template.HTML
+	Signposts []signpost
+	Outline   []outlineEntry
+	Query     string
+	AllBooks  bool // the search includes the formats and the pages for contributors
+	Results   []result
+	NotFound  bool
 }
 
-type outlineEntry struct{ Anchor, Title string }
+type outlineEntry struct {
+	Anchor, Title string
+	Nested        bool
+}
 
-// Chapters returns the navigation.
-func (view) Chapters() []Chapter { return Contents() }
+// Chapters returns the navigation of the book that is shown.
+func (v view) Chapters() []Chapter {
+	if v.Page == nil {
+		return chaptersByBook()[mainBook]
+	}
+	return chaptersByBook()[v.Page.book()]
+}
 
 // IsIn reports whether the chapter lists the page that is shown.
 func (v view) IsIn(chapter Chapter) bool {
@@ -62,12 +72,13 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	name := strings.Trim(strings.TrimPrefix(r.URL.Path, Path), "/")
 	query := boundQuery(r.URL.Query().Get("q"))
-	page := pageNamed(name)
+	page, _ := locate(place{page: name})
 	switch {
 	case name == "" && query != "":
-		serveView(w, r, view{Title: "Search", Query: query, Results: search(query)})
+		allBooks := r.URL.Query().Get("books") == "all"
+		serveView(w, r, view{Title: "Search", Query: query, AllBooks: allBooks, Results: search(query, allBooks)})
 	case page != nil:
-		serveView(w, r, viewOf(page))
+		serveView(w, r, viewOf(page, name))
 	case name == "manual.css":
 		serveBytes(w, r, "text/css; charset=utf-8", styleSheet)
 	case isPicture("docs/" + name):
@@ -77,13 +88,15 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func viewOf(page *Page) view {
-	doc := page.document()
+// viewOf shows a page that was asked for under its present name or an earlier one.
+func viewOf(page *Page, name string) view {
+	html, signposts := page.withEarlierAnchors(name)
 	//nolint:gosec // goldmark made the HTML from our own pages, and omits raw HTML
-	v := view{Title: page.Title(), Page: page, Article: template.HTML(doc.html)}
-	for _, s := range doc.sections {
-		if s.level == 2 {
-			v.Outline = append(v.Outline, outlineEntry{Anchor: s.anchor, Title: s.title})
+	v := view{Title: page.Title(), Page: page, Article: template.HTML(html), Signposts: signposts}
+	v.AllBooks = page.book() != mainBook
+	for _, s := range page.document().sections {
+		if s.level == 2 || s.level == 3 {
+			v.Outline = append(v.Outline, outlineEntry{Anchor: s.anchor, Title: s.title, Nested: s.level == 3})
 		}
 	}
 	return v

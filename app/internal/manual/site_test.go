@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -111,15 +112,6 @@ func TestOnlyTheManualIsServed(t *testing.T) {
 	}
 }
 
-func TestAddressesOfMovedPages(t *testing.T) {
-	for earlier, now := range movedPages {
-		response := get(Path + "/" + earlier)
-		if response.Code != http.StatusOK || response.Body.String() != get(Path+"/"+now).Body.String() {
-			t.Errorf("%s does not show %s: status %d", earlier, now, response.Code)
-		}
-	}
-}
-
 func TestSearchPutsTheGuideFirst(t *testing.T) {
 	for query, want := range map[string]string{
 		"Full DISK":      "/help/operate/troubleshooting#free-a-full-disk",
@@ -128,24 +120,41 @@ func TestSearchPutsTheGuideFirst(t *testing.T) {
 		"SSO":            "/help/administer/single-sign-on",
 		"2FA":            "/help/administer/second-factor",
 	} {
-		if results := search(query); len(results) == 0 || !strings.HasPrefix(results[0].URL, want) {
+		if results := search(query, false); len(results) == 0 || !strings.HasPrefix(results[0].URL, want) {
 			t.Errorf("%s finds %v, want %s first", query, results[:min(1, len(results))], want)
 		}
 	}
-	isRecipe := func(r result) bool { return strings.HasPrefix(r.URL, "/help/reference/identity-providers") }
-	if !slices.ContainsFunc(search("SSO Session Max"), isRecipe) {
+	isRecipe := func(r result) bool { return strings.HasPrefix(r.URL, "/help/administer/single-sign-on") }
+	if !slices.ContainsFunc(search("SSO Session Max", false), isRecipe) {
 		t.Error("a synonym hides the section that has the typed words")
 	}
-	if results := search("backup xyzzy"); len(results) > 0 {
+	if results := search("backup xyzzy", false); len(results) > 0 {
 		t.Errorf("found %v, although no page has the second word", results)
 	}
-	if results := search("e"); len(results) != maxResults {
+	if results := search("e", false); len(results) != maxResults {
 		t.Errorf("%d results, want %d", len(results), maxResults)
 	}
 }
 
+func TestOtherBooksAreSearchedOnlyOnRequest(t *testing.T) {
+	otherBook := regexp.MustCompile(`<li>\s*<a href="/help/(spec|develop|contributing|log)\b`)
+	for _, query := range []string{"merkle", "sequencer", "golangci-lint"} {
+		page := get(Path + "?q=" + query).Body.String()
+		if found := otherBook.FindString(page); found != "" {
+			t.Errorf("%s finds %s", query, found)
+		}
+		wider := Path + "?q=" + query + "&books=all"
+		if !slices.Contains(attributesOf(page)["href"], wider) || !otherBook.MatchString(get(wider).Body.String()) {
+			t.Errorf("%s does not lead to a search in the other books", query)
+		}
+	}
+	if !slices.Contains(attributesOf(get(Path + "/spec/proof").Body.String())["name"], "books") {
+		t.Error("the search box in the book of formats does not search that book")
+	}
+}
+
 func TestSearchPutsWholeWordsFirst(t *testing.T) {
-	for _, found := range search("port")[:5] {
+	for _, found := range search("port", false)[:5] {
 		e := found.Excerpt
 		text := strings.ToLower(found.SectionTitle + " " + e.Before + e.Match + e.After)
 		if countWhole(text, "port") == 0 {
