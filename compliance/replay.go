@@ -206,6 +206,8 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	for i := range cut.dir.missing {
 		refusedAreWhole = refusedAreWhole && !isRefused(&cut.dir.missing[i])
 	}
+	// The receipt's hash covers the whole batch, and cannot match after an erasure. If only other mails lost texts or
+	// files, the refused mails are replayed without that check.
 	onlyOthersErased := (since != 0 || len(cut.dir.missing) > 0) && refusedAreWhole
 	out := Replayed{First: r.First, Last: r.Last, Contents: m.Contents(), written: m}
 	if p.spool == nil {

@@ -96,6 +96,7 @@ func (s *State) Settings(user event.Principal) iter.Seq[PublishedSetting] {
 
 // Unreadable reports whether a setting should be a mark or a sign-in, but is none: its content is broken, or names a room or
 // message that the pool did not have. It has no effect, and is kept for its client.
+// Read markers never go back, so one for a message that does not exist yet would mark future messages as read.
 func Unreadable(p *PublishedSetting) bool {
 	if p.Category == SignInSetting {
 		_, _, ok := readSignIn(p.Content)
