@@ -156,6 +156,8 @@ func (c *client) signOn(m *flow.Message, st *chat.State, user event.Principal, u
 	remote, _ := c.remote(m)
 	in.facts = &chat.SignIn{ID: in.id, Door: event.DoorSIP, Scheme: c.scheme(m),
 		Address: signins.Address(remote), Client: signins.Client(string(m.Get(flow.UserAgent)))}
+	// The pool accepts each Kerberos token for one sign-in, but a registration does not wait for that check. Somebody
+	// who has copied a token can therefore register, but cannot sign requests.
 	in.commandID = signins.KerberosCommandID(c.signin.KerberosToken())
 	in.until.Store(until.UnixNano())
 	in.sipe.Store(isSipe(m))

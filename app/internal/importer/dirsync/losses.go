@@ -158,6 +158,7 @@ func (c *comparison) classifyLeavers() (classes [][]*item, tooMany func(int) boo
 			explicit = append(explicit, it)
 		}
 	}
+	// Disabling the last two enabled accounts needs a confirmation too, although two are below every threshold.
 	tooMany = func(n int) bool { return tooManyAccountsOf(n, active) || n == 2 && active <= 2 }
 	if len(alone) > 0 {
 		vanished := c.vanishedUnits(alone)

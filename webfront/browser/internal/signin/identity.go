@@ -51,6 +51,7 @@ func (s *Service) accountOf(r *http.Request, who *provider.Person) (event.Princi
 		return "", s.refuseAddress(own[0], claimed, "another account has that address")
 	}
 	account, _ := st.User(own[0])
+	// The account keeps its address if directory sync manages it, or if the provider sends one of its former addresses.
 	if _, synced := st.Source(account.Info.Origin.Directory); synced || hadAddress(st, account.URI, claimed) {
 		s.cfg.Logger.Info("the provider has another address for an account; the directory or an administrator decides",
 			slog.String("user", string(account.URI)), slog.String("address", claimed.Address()))
