@@ -115,8 +115,7 @@ func (f *fileFindings) addTerms(policy *oversight.ContentPolicy, found *chatcmd.
 	}
 }
 
-// recordFile returns the event.ContentMatched for a file. A blocked file has no id. A file that is stored already is
-// only flagged, even by a blocking policy that was set between its upload and its reading.
+// recordFile returns the event.ContentMatched for a file. A blocked file has no id.
 func (d Decider) recordFile(found *fileFindings, by event.Principal, room event.RoomID, file event.FileID) event.Draft {
 	matched := &event.ContentMatched{
 		Outcome: event.OutcomeFlagged, Supervisions: d.State.Oversight.SupervisionsOf(d.State.Dir, by), ForRoom: room,
