@@ -117,7 +117,8 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxProblem)).Decode(p); err != nil || p.Detail == "" {
 		if resp.StatusCode == http.StatusRequestEntityTooLarge {
 			return nil, fmt.Errorf("%s answered %s: a proxy limits the size of requests; "+
-				"name a node itself with --server, or see 'parley manual administer/imports'", base, resp.Status)
+				"name a node itself with --server, or see 'parley manual operate/reverse-proxy#large-requests'",
+				base, resp.Status)
 		}
 		if resp.StatusCode >= http.StatusBadGateway && resp.StatusCode <= http.StatusGatewayTimeout {
 			why := "a proxy answered " + resp.Status + " in the place of a node"

@@ -10,7 +10,8 @@ import (
 )
 
 // tryPorts opens the ports of a node's next configuration, all at the same time, and closes them again. An address that
-// the running node occupies will be free, so there it tries only the host.
+// the running node occupies will be free, so there it tries only the host. If a listener changes from one address to
+// all addresses, a conflict on the added ones is therefore missed.
 func tryPorts(now, next *config.Config) error {
 	var hosts config.Hosts
 	var opened []io.Closer

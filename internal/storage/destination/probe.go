@@ -80,6 +80,7 @@ func (g *Guard) probeBucket(ctx context.Context, p Place) (validFor time.Duratio
 
 // probeDirectory changes nothing in a healthy directory: WORM storage would keep a file, and an archive's collector
 // might ingest it. Only a doubt is settled with a hidden file, because some shares report wrong permissions or space.
+// So an exceeded quota may show only at the next backup or delivery.
 func probeDirectory(dir, name string) (validFor time.Duration, err error) {
 	root, err := os.OpenRoot(dir) // if the share is unmounted meanwhile, its mount point gets no file
 	if err != nil {

@@ -32,7 +32,8 @@ type attempt struct {
 	Next     time.Time         `json:"next"` // no order begins earlier
 }
 
-// due reports whether a node with these settings needs a new certificate.
+// due reports whether a node with these settings needs a new certificate. A restart causes no new order, and the
+// CA is not asked whether to renew early (ARI).
 func (s *state) due(settings string, now time.Time) bool {
 	return s.Issued.Settings != settings || !now.Before(s.Issued.Due)
 }

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// diskSize is the size of the disk that fills up, in bytes.
+	// diskSize is the size of the disk that fills up, in bytes. So the drill needs less than 400 MB of data.
 	diskSize = 512 << 20
 	// diskLeft is what is left when the disk is nearly full: less than a tenth, and more than the next writes need.
 	diskLeft = 36 << 20

@@ -19,7 +19,7 @@ type Drill struct {
 	Name  string
 	Does  string // what happens, for people
 	InUse bool   // it may run on a pool in use
-	// Named: on a pool in use, "all" does not include it.
+	// Named: on a pool in use, "all" does not include it. A restart could activate a newly installed version.
 	Named bool
 	Nodes int // that it needs; 0: three
 	// Machines: the nodes need machines of their own, with a network and disks.
