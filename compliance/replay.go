@@ -36,6 +36,8 @@ var ErrNoReplay = errors.New("this adapter cannot write again what it has delive
 // complete and in order. make returns the adapter for a cut's configuration that writes to fs. Each result is compared
 // with the receipt before each is called; a difference is ErrReplay.
 //
+// The copies of shared files that a feed makes with the option files are not written again.
+//
 // A replay needs only the log. It does not affect the feed, and works on any node. base is as in FeedConfig; it may be
 // nil.
 func Replay(ctx context.Context, src Source, feed string, from, to event.Offset, base func(context.Context, event.Offset) (*chat.State, error),

@@ -204,6 +204,7 @@ func (c *comparison) addToBranch(e *line, shared bool) {
 
 // match reports whether the archive has an event that the pool should have too. It is an error if the two differ,
 // unless a rollback explains that: the archive may begin with a lost event whose offset the pool has used again.
+// So the archive of another pool is noticed only if it begins before the lost events.
 func (c *comparison) match(ctx context.Context, pool Pool) (matched bool, err error) {
 	if c.oldest == nil {
 		return false, nil

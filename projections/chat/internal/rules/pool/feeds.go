@@ -421,6 +421,7 @@ func (d Decider) CheckArchive(category event.CategoryID, info *event.CategoryInf
 				"%s: feed %s is a syslog feed, which archives no messages", what, name)
 		}
 	}
+	// The intervals of feeds in the nodes' configuration files are not checked, because the log does not have them.
 	for f := range d.State.Feeds() {
 		if err == nil && f.Configured() {
 			err = d.archives(f.Name, &f.Info, category, info)
