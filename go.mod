@@ -2,7 +2,7 @@ module parley
 
 go 1.27.0
 
-// Half of the certificates that Samba makes for its LDAP server have a negative serial number.
+// The tests run with the settings of cmd/parley/main.go.
 godebug x509negativeserial=1
 
 require (

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Writes all that a download page needs into a directory. It runs on Linux. The same commit and release of Go give the
-# same programs. If SIGNING_KEY names a key of gpg, the checksums are signed with it.
+# same programs. If SIGNING_KEY names a key of gpg, the checksums are signed with it. MAINTAINER, such as
+# "A firm <chat@example.com>", is named in the packages and the SBOM.
 #
 #   scripts/release.sh VERSION DIRECTORY NFPM
 source "$(dirname "$0")/steps.sh"
@@ -38,21 +39,11 @@ build() {
   cp "$out/parley-verify.html" "$work/$1-$2/"
 }
 
-# web_component NAME LICENCE FILE PREFIX prints a library of the web client. Its version follows PREFIX in its file.
-web_component() {
-  local version
-  version=$(sed -n "s/.*$4\([0-9][0-9.]*\).*/\1/p;T;q" "webfront/page/client/$3")
-  [ -n "$version" ] || refuse "$3 does not name its version"
-  printf '    {"type": "library", "name": "%s", "version": "%s", "purl": "pkg:npm/%s@%s",\n' \
-    "$1" "$version" "$1" "$version"
-  printf '     "licenses": [{"license": {"id": "%s"}}]},\n' "$2"
-}
-
-# list_components PROGRAM NAME writes the SBOM of a program, in the format CycloneDX. The tool knows only Go's modules.
+# list_components PROGRAM NAME writes the SBOM of a program, in the format CycloneDX.
 list_components() {
-  "$GO" run "$cyclonedx" bin -json -noserial -notimestamp -std -version "v$VERSION" -output "$work/go.cdx.json" "$1"
-  sed "/^  \"components\": \[$/r $work/other-components" "$work/go.cdx.json" >"$out/$2.cdx.json"
-  grep -q pkg:npm/ "$out/$2.cdx.json" || refuse "the libraries of the web client cannot be added to the SBOM"
+  "$GO" run "$cyclonedx" bin -json -noserial -notimestamp -std -licenses -version "v$VERSION" "$1" |
+    "$GO" run ./internal/tools/sbom -time "$SOURCE_DATE_EPOCH" -supplier "${MAINTAINER:-parley maintainers}" \
+      -pdfium "$("$GO" list -m -f '{{.Dir}}' github.com/klippa-app/go-pdfium)" >"$out/$2.cdx.json"
 }
 
 release_linux() {
@@ -82,13 +73,6 @@ release_powershell() (
   zip -qX "$out/parley-$VERSION-powershell.zip" Parley/*
 )
 
-{
-  web_component highlight.js BSD-3-Clause markup/hljs-common.min.js "Highlight.js v"
-  web_component gemoji MIT writing/emoji.txt "npm package gemoji "
-  # go-pdfium embeds PDFium, and does not name its version.
-  printf '    {"type": "library", "name": "PDFium", "purl": "pkg:generic/pdfium",\n'
-  printf '     "licenses": [{"license": {"id": "BSD-3-Clause"}}]},\n'
-} >"$work/other-components"
 scripts/verifier.sh all "$VERSION" "$out" >/dev/null
 cmd/packaging/chart.sh "$out" >/dev/null
 for architecture in amd64 arm64; do

@@ -6,7 +6,9 @@ version: ${VERSION}
 release: 1
 section: net
 priority: optional
-maintainer: parley maintainers <maintainers@parley.invalid>
+maintainer: ${MAINTAINER}
+changelog: changelog.yaml
+recommends: [ca-certificates]
 license: Apache-2.0
 description: |
   persistent-chat server over SIP, with a log that proves itself

@@ -1,13 +1,13 @@
 #!/bin/sh
 # package.sh BIN DIST GO NFPM writes packages of the programs in BIN into DIST. GO runs the tool NFPM, a package path with its
 # version, which is no part of go.mod. $VERSION says which version of parley it is. Other files in DIST stay.
-# $ARCH is the architecture of the programs, if it is not that of this machine.
+# $ARCH is the architecture of the programs, if it is not that of this machine. $MAINTAINER is who builds the packages.
 set -eu
 bin=$(cd "$1" && pwd) dist=$2 go=$3 nfpm=$4 here=$(dirname "$0")
 arch=${ARCH:-$("$go" env GOARCH)}
 # The same commit gives the same bytes.
 : "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y go.mod)}"
-export SOURCE_DATE_EPOCH
+export SOURCE_DATE_EPOCH MAINTAINER="${MAINTAINER:-parley maintainers <maintainers@parley.invalid>}"
 mkdir -p "$dist"
 dist=$(cd "$dist" && pwd)
 work=$(mktemp -d)
@@ -26,6 +26,13 @@ mv "$work/$name/usr" "$work/usr"
 mv "$work/usr/share/zsh/site-functions/_parley" "$work/_parley" # each distribution has its own place for it
 rm -r "$work/usr/share/zsh"
 cp -r "$here" "$work/packaging"
+cat >"$work/changelog.yaml" <<END
+- semver: $VERSION-1
+  date: $(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)
+  packager: '$(printf '%s' "$MAINTAINER" | sed "s/'/''/g")'
+  deb: {urgency: medium, distributions: [stable]}
+  changes: [{note: "See /usr/share/doc/parley/CHANGELOG.md."}]
+END
 find "$work/packaging" "$work/usr" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
 # Built like the programs, nfpm shares their compiled packages.
 . scripts/goenv.sh

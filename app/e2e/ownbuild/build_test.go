@@ -48,6 +48,16 @@ func TestExampleHasOurGoSettings(t *testing.T) {
 	}
 }
 
+// A build of cmd/parley from another module or a workspace ignores the settings of our go.mod.
+func TestProgramHasOurGoSettings(t *testing.T) {
+	program := readFile(t, checkout, "cmd/parley/main.go")
+	for line := range strings.Lines(readFile(t, checkout, "go.mod")) {
+		if setting, ok := strings.CutPrefix(line, "godebug "); ok && !strings.Contains(program, "//go:debug "+setting) {
+			t.Errorf("cmd/parley/main.go lacks //go:debug %s", setting)
+		}
+	}
+}
+
 // buildExample builds the example of the manual without a network. It returns a directory with the firm's program
 // "chat", and with our programs "parley" and "parley-verify".
 func buildExample(t *testing.T) string {
