@@ -105,7 +105,9 @@ func trusting(roots *x509.CertPool) *tls.Config {
 	}
 	// #nosec G402 -- verify checks the authority
 	return &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, VerifyConnection: verify,
-		DynamicRecordSizingDisabled: true}
+		DynamicRecordSizingDisabled: true,
+		// As in browsers. By default, Go's clients also make a P-384 key, which nodes do not use.
+		CurvePreferences: []tls.CurveID{tls.X25519MLKEM768, tls.X25519}}
 }
 
 // Enter signs everybody in. They stay in their rooms until ctx ends.
