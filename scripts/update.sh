@@ -24,6 +24,7 @@ step_goldens() {
 step_pages() {
   run_tests ./compliance 'Page$' -update
   run_tests ./internal/text/textkinds 'Page$' -update
+  run_tests ./app/e2e/archtest 'Page$' -update
   run_tests ./app/internal/cli 'Page$' -update
   run_tests ./app/internal/cli/frombackup 'Page$' -update
   run_tests ./app/internal/manual 'Page$' -update

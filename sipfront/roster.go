@@ -52,7 +52,12 @@ func (s *shard) collect(due []*dialog, m *rosterChange, quiet func() bool) []*di
 	return due
 }
 
-// updateRoster sends a dialog the changes that were collected for it.
+// updateRoster sends a dialog the changes that were collected for it. So a message can arrive before the notice that
+// its author has joined.
+//
+// Rule "Merged updates": The audit log contains every join and departure, but a busy node [tells clients
+// later](../develop/inside-a-node.md#merged-updates-of-participants). With thousands of clients, the delay can be a
+// minute or more.
 func (s *shard) updateRoster(d *dialog) {
 	if len(d.collected) == 0 {
 		return

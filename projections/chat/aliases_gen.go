@@ -231,6 +231,10 @@ func HashID(parts ...string) event.CommandID {
 type Key = rules.Key
 
 // KeyReused returns the refusal of a request whose key was used for another one.
+//
+// Rule "Retries": An *idempotency key* identifies a request, so that retries are safe. For 24 hours after a request
+// takes effect, a different request with its key is refused as a conflict (V4). This rule applies to the web client,
+// bots, uploads and the admin API.
 func KeyReused() *Refusal {
 	return rules.KeyReused()
 }
@@ -245,7 +249,7 @@ const MaxDescriptionBytes = rules.MaxDescriptionBytes
 // Limits of names and lists.
 const MaxNameBytes = rules.MaxNameBytes
 
-// of a room, a category, an administrator; of a description
+// of a room, a category, an administrator; of a description (database tblNode)
 const MaxNameCharacters = rules.MaxNameCharacters
 
 // of a principal or an endpoint
@@ -406,16 +410,16 @@ type ResetFactors = accounts.ResetFactors
 // RevokeToken ends a token, and those that its owner has issued with it.
 type RevokeToken = accounts.RevokeToken
 
-// an account is bound to one subject of one issuer, and a subject to one account
+// the rule for the binding to single sign-on
 const RuleBound = accounts.RuleBound
 
-// what was proven before a user's access ended counts no more
+// the rule for ended sign-ins and tokens
 const RuleEnded = accounts.RuleEnded
 
-// RuleLastAdministrator is the rule that no command of an administrator leaves the pool without one.
+// RuleLastAdministrator is the rule for the last administrator.
 const RuleLastAdministrator = accounts.RuleLastAdministrator
 
-// RuleOvertaken is the rule that a run ends when its directory was changed, or read by another run, since it began.
+// RuleOvertaken is the rule for overtaken directory syncs.
 const RuleOvertaken = accounts.RuleOvertaken
 
 // SetDirectory adds a directory or replaces it. Revision 0 skips the check for a concurrent change.
@@ -755,7 +759,7 @@ const MaxFilesRemoved = rooms.MaxFilesRemoved
 // MaxHeldRooms is the maximum number of rooms in one ResolveHold.
 const MaxHeldRooms = rooms.MaxHeldRooms
 
-// messages in one answer
+// messages in one answer: the highest DefaultChatHistory of Microsoft's server
 const MaxHistory = rooms.MaxHistory
 
 // active ones
@@ -865,13 +869,13 @@ func RoomAddress(domain string, id event.RoomID) string {
 // RuleDirect is the rule for direct conversations.
 const RuleDirect = rooms.RuleDirect
 
-// RuleHold is the rule that a message under a legal hold is not removed.
+// RuleHold is the rule for legal holds.
 const RuleHold = rooms.RuleHold
 
-// RuleImport is the rule that a message is imported once.
+// RuleImport is the rule for repeated imports.
 const RuleImport = rooms.RuleImport
 
-// RuleManager is the rule that users cannot leave a room without a manager.
+// RuleManager is the rule for a room's last manager.
 const RuleManager = rooms.RuleManager
 
 // RulePin is the rule of who may pin.
@@ -880,7 +884,7 @@ const RulePin = rooms.RulePin
 // RuleReact is the rule of who may react, and to what.
 const RuleReact = rooms.RuleReact
 
-// RuleShortest is the rule that nothing is erased before the shortest retention has ended.
+// RuleShortest is the rule for the minimum retention.
 const RuleShortest = rooms.RuleShortest
 
 // SearchMessages records that By searched rooms and was shown Found messages. By must have the right to read every room: the
@@ -1122,43 +1126,43 @@ func RoomURI(domain string, id event.RoomID) string {
 	return state.RoomURI(domain, id)
 }
 
-// nobody is brought into a room of the other side
+// the rule for adding people to a room
 const RuleAcross = state.RuleAcross
 
-// who approves is another person than who asks
+// the rule for who can approve
 const RuleAnother = state.RuleAnother
 
-// after several wrong codes, codes are refused for a while
+// the rule for wrong codes
 const RuleCodePause = state.RuleCodePause
 
 // The rules of walls.
 const RuleCrossing = state.RuleCrossing
 
-// where the pool requires it, a role or every person needs a second factor
+// the rule for required factors
 const RuleFactorNeeded = state.RuleFactorNeeded
 
-// a code, or the answer of a passkey, works once
+// the rule for reused codes
 const RuleFactorOnce = state.RuleFactorOnce
 
-// a room takes the side of its people, and is frozen if it has both
+// the rule for rooms that get a side or are frozen
 const RuleFrozen = state.RuleFrozen
 
-// RuleRole is the rule that an administrator needs a role for each action (package roles).
+// RuleRole is the rule for the roles of administrators (package roles).
 const RuleRole = state.RuleRole
 
-// the change needs a reason and a second administrator
+// the rule for changes that need an approval
 const RuleSecond = state.RuleSecond
 
-// whoever has enrolled a second factor must show one
+// the rule for enrolled factors
 const RuleSecondFactor = state.RuleSecondFactor
 
-// a wall has two sides that have nobody in common
+// the rule for the sides of a barrier
 const RuleSides = state.RuleSides
 
-// the pool needs two administrators
+// the rule for the number of administrators
 const RuleTwo = state.RuleTwo
 
-// people of a side have only the rooms of that side
+// the rule for the rooms of a side
 const RuleWall = state.RuleWall
 
 // Saver receives the rows that Fold changed. It may store them when it likes, but Load needs all rows of one offset.
@@ -1270,6 +1274,9 @@ func (s *State) AnnouncesPresence(room event.RoomID) bool {
 // AnotherPerson reports whether who acts as second now is somebody else than who acted as first at a time. An address
 // is followed to its person. While approvals are on, whoever has lately asked for the role or a credential of an
 // administrator may be able to act as that one, so they count as the same.
+//
+// Rule A3: The approver must be a different person than the requester, and the request [must not name the
+// approver](approvals.md#who-can-approve).
 func (s *State) AnotherPerson(first event.Principal, at event.Time, second event.Principal, now event.Time) bool {
 	return s.state.AnotherPerson(first, at, second, now)
 }
@@ -1780,7 +1787,10 @@ func (s *State) LacksFactor(in *SignedIn) bool {
 }
 
 // LacksSharedRoom reports whether a room is a direct conversation of a guest category in which nobody may write any
-// more, because it has no guest, or a guest who no longer shares a room with each of the others (rule G4).
+// more.
+//
+// Rule G4: A guest category takes only direct conversations with a guest, who must share a room with each of the
+// others.
 func (s *State) LacksSharedRoom(r *Room) bool {
 	return s.state.LacksSharedRoom(r)
 }
@@ -1795,8 +1805,13 @@ func (s *State) Listable(user event.Principal) (ids []event.RoomID) {
 	return s.state.Listable(user)
 }
 
-// Listed reports whether a room is one of a user's own: the user follows it, has joined it, or has a role in it and has not left it. A
-// direct conversation comes with its first message, and comes back with the next one after the user has left it.
+// Listed reports whether a room is one of a user's own. Marking a message as read adds its room to the list. Merely
+// reading a room in the web client does not.
+//
+// Rule "Room list": A user's list of rooms is the same on all devices. It contains the rooms that the user has joined
+// or follows, and the rooms in which the user is a member or manager, unless the user has left them. A direct
+// conversation appears with its first message. If the user leaves the conversation, the next message brings it back.
+// Leaving a room changes no role, so the user can join again.
 func (s *State) Listed(r *Room, user event.Principal) bool {
 	return s.state.Listed(r, user)
 }
@@ -1832,7 +1847,10 @@ func (s *State) MayOpenDirect(user event.Principal) bool {
 	return s.state.MayOpenDirect(user)
 }
 
-// MayOpenNotes reports whether a user can have notes to themselves. A guest category takes none.
+// MayOpenNotes reports whether a user can have notes to themselves.
+//
+// Rule "Notes to oneself": Notes to oneself are a conversation of one person, such as `Direct: alice@example.com`. They
+// begin in the web client. Guests have none.
 func (s *State) MayOpenNotes(user event.Principal) bool {
 	return s.state.MayOpenNotes(user)
 }
@@ -1863,7 +1881,12 @@ func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
 	return s.state.MeetsFactorPolicy(in)
 }
 
-// NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
+// NeedsFactor reports whether the pool requires a second factor of a user, because of a role or of everybody.
+//
+// Rule I6: If the pool requires a second factor, an account with a role cannot use the console without a factor, and
+// cannot remove its last factor. An account that is bound to single sign-on needs single sign-on or an administrator's
+// link to enrol its first factor. If [everybody needs a
+// factor](../administer/second-factor.md#require-a-second-factor-of-everybody), this applies to all people and clients.
 func (s *State) NeedsFactor(user event.Principal) bool {
 	return s.state.NeedsFactor(user)
 }
@@ -1914,7 +1937,11 @@ func (s *State) Participant(room event.RoomID, user event.Principal) Participant
 	return s.state.Participant(room, user)
 }
 
-// Participates reports whether a user has a session in a room, on any endpoint and node.
+// Participates reports whether a user is a participant of a room.
+//
+// Rule "Participants": A *participant* is a user with at least one session in the room, on any device and node. The
+// other participants are told when the user's first session begins, and when the last session ends.
+// Source: ours; that users are followed by device: SfBServerEnforcer CSIPParser.
 func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
 	return s.state.Participates(room, user)
 }
@@ -1970,6 +1997,14 @@ func (s *State) Reaches(group event.Principal, room event.RoomID, user event.Pri
 // ReadUpTo returns the id of the last message of a room that counts as read by a user. The later ones are unread, but for Room.Aside,
 // Room.Unposted, Room.Removed and Room.Folded. Nothing is unread in a room that is not Listed, and nothing from before
 // the user's time.
+//
+// The web client also skips the user's own messages, replies that are shown only in their thread, and other replies and
+// mentions that the user has had on screen.
+//
+// Rule "Unread messages": A *read marker* stores how far a user has read in a room. Later messages are unread. Without
+// a marker, unread messages begin where the user got access. Corrections, reactions and pins never count as unread. Nor
+// do imported, withdrawn, removed and expired messages. When more than 100 messages follow the read marker, and in
+// [rare cases](../develop/inside-a-node.md#unread-counts), the unread count can be too high.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	return s.state.ReadUpTo(r, user)
 }
@@ -2122,8 +2157,13 @@ func (s *State) Shortest(room event.RoomID) Periods {
 	return s.state.Shortest(room)
 }
 
-// ShowsHistory reports whether a room shows its history to the users who may read it. Its category may have that turned off
-// (rule R14).
+// ShowsHistory reports whether a room shows its history to the users who may read it.
+//
+// Rule R14: If a category has the chat history turned off, users cannot read or search the history of its rooms. When
+// the history is turned on again, older messages are visible again, but not the messages that were posted meanwhile.
+// Administrators can read, search and remove all messages. **Microsoft's server is described as storing nothing while
+// the history is off. parley's audit log contains all messages, and archive feeds deliver them.**
+// Source: features; the log: ours.
 func (s *State) ShowsHistory(room event.RoomID) bool {
 	return s.state.ShowsHistory(room)
 }

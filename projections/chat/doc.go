@@ -21,5 +21,6 @@
 // The public subpackages contain helpers and further tables of the state. docs/develop/extend.md shows how to add a
 // command or an event.
 //
-// A refusal names the rule that is broken. docs/reference/rules.md lists the rules.
+// A refusal names the rule that is broken. Each rule is stated once, in the comment of the function that enforces
+// it, and docs/reference/rules.md is generated from these statements.
 package chat

@@ -9,8 +9,8 @@ import (
 
 // Rules about the age of a browser's sign-in.
 const (
-	RuleConsoleSession = "I7" // the console accepts a sign-in for ConsoleSession
-	RuleFreshSignIn    = "I8" // erasing and changing credentials need a sign-in within FreshSignIn
+	RuleConsoleSession = "I7" // the rule for the length of a console session
+	RuleFreshSignIn    = "I8" // the rule for sensitive changes
 )
 
 // RefuseStale returns the refusal of something that needs a fresh sign-in. what is a noun, such as "erasing".
@@ -21,6 +21,8 @@ func RefuseStale(user event.Principal, what string) error {
 
 // checkFreshness refuses effects that need a fresh sign-in, if the caller's is stale. An approval has the effects of
 // the change that it carries out.
+//
+// Rule I8: In a browser, [sensitive changes](sign-in.md#console-sessions) need a sign-in from the last 5 minutes.
 func checkFreshness(caller *Origin, effects []effect.Effect) error {
 	for _, e := range effects {
 		if caller.Stale && e.NeedsFreshSignIn() {

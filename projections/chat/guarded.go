@@ -12,6 +12,9 @@ import (
 
 // withSecond adds its effects to a decision, and refuses one that needs a second administrator. Where approvals are
 // off, it warns administrators of less coverage. What the pool does by itself needs no approval.
+//
+// Rule A2: If [four-eyes approval](../compliance/four-eyes.md) is on, [sensitive changes](approvals.md) need a reason,
+// and a second person must approve exactly that request. The request can [lapse](approvals.md#when-a-request-lapses).
 func (d decider) withSecond(out Decision) (Decision, error) {
 	approvals := d.State.ApprovalRuleTable.Len() > 0
 	if d.IsPool() || !approvals && !d.Trusted && !d.Stale {
@@ -52,6 +55,8 @@ func refuseAlone(by event.Principal, e effect.Effect) *Refusal {
 
 // leavesTwo refuses to take the role or the account from one of the last two administrators: nobody could approve anything then.
 // Access can always be ended in other ways.
+//
+// Rule A4: Four-eyes approval needs at least two administrators.
 func (d decider) leavesTwo(events []event.Draft) error {
 	var going []event.Principal
 	for i := range events {

@@ -12,7 +12,7 @@ import (
 
 const (
 	noticePath = "/me/notice"
-	// ruleNotice says that a browser cannot chat until its user has accepted the notice of monitoring.
+	// ruleNotice is the rule for the notice of monitoring.
 	ruleNotice = "I9"
 )
 
@@ -23,7 +23,10 @@ var routesBeforeNotice = slices.Concat(routesBeforeFactor, []string{
 	"DELETE " + Prefix + "/me/factors/{id}", "POST " + Prefix + "/me/factors/recovery-codes",
 })
 
-// checkNotice refuses a request of a browser whose user must accept the notice of monitoring first.
+// checkNotice refuses a request that must wait for the acceptance of the notice.
+//
+// Rule I9: A browser cannot chat until its user has accepted the present [notice of
+// monitoring](../administer/sign-in.md#show-a-notice-of-monitoring).
 func (c *call) checkNotice() error {
 	if !c.front.cfg.Pool.State().AwaitsNotice(&c.in) || slices.Contains(routesBeforeNotice, c.r.Pattern) {
 		return nil

@@ -17,6 +17,8 @@ import (
 
 const module = "parley"
 
+const parseMode = parser.ParseComments | parser.SkipObjectResolution
+
 // pkg is the output of go list for a package, with its parsed files.
 type pkg struct {
 	ImportPath, Dir                    string
@@ -75,7 +77,7 @@ var loadOnce = sync.OnceValues(func() (all []*pkg, err error) {
 		}
 		for _, name := range p.GoFiles {
 			source := filepath.Join(p.Dir, name)
-			tree, err := parser.ParseFile(token.NewFileSet(), source, nil, parser.SkipObjectResolution)
+			tree, err := parser.ParseFile(token.NewFileSet(), source, nil, parseMode)
 			if err != nil {
 				return nil, err
 			}
@@ -89,7 +91,7 @@ var loadOnce = sync.OnceValues(func() (all []*pkg, err error) {
 // example returns a file with the given declarations.
 func example(t *testing.T, declarations string) file {
 	t.Helper()
-	tree, err := parser.ParseFile(token.NewFileSet(), "x.go", "package x\n"+declarations, parser.SkipObjectResolution)
+	tree, err := parser.ParseFile(token.NewFileSet(), "x.go", "package x\n"+declarations, parseMode)
 	if err != nil {
 		t.Fatal(err)
 	}

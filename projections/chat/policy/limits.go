@@ -26,6 +26,9 @@ const (
 )
 
 // DefaultConfiguration returns Microsoft's defaults, with our limits for messages, stories and searches.
+//
+// Sources: Set-CsPersistentChatConfiguration for the history, the files and the participants. The limit of a search was
+// seen in OCS 2007 R2 (pidgin-sipe). The sizes of messages and stories are ours; 512 and 4,096 were seen there.
 func DefaultConfiguration() event.ConfigurationInfo {
 	return event.ConfigurationInfo{DefaultChatHistory: 30, MaxFileSizeKB: 20_000, ParticipantUpdateLimit: 75,
 		MessageSizeLimit: 8_000, StorySizeLimit: 64_000, SearchLimit: 999}

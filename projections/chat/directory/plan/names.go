@@ -71,6 +71,9 @@ func Entry(f Finder, typ, text string) (name string, in event.UnitID, placed boo
 // Resolve finds a principal by one of these: "*", "domain:NAME", "group:GUID", "ou:GUID", the wire format
 // "ma-grp:GUID@u.g", a SIP address, the distinguished name of a unit, group or account (with DC components only: the
 // domain), or the name of a group.
+//
+// Rule D3: Every principal in a request must exist, including those that get a role in a room or are listed in a
+// category.
 func Resolve(f Finder, text string) (event.Principal, *Fault) {
 	text = strings.TrimSpace(text)
 	lower := strings.ToLower(text)

@@ -245,6 +245,9 @@ func (p *Plan) Effect() Effect {
 }
 
 // entryFree refuses a relative name that another account or group in the unit has.
+//
+// Rule D2: These must be unique: addresses, [ids of accounts](users.md) and other GUIDs, names of groups in the pool,
+// names of units within their parent, and relative names of accounts and groups within their unit.
 func (p *Plan) entryFree(who event.Principal, unit event.UnitID, name string) *Fault {
 	if has := p.EntryByName(unit, name); name != "" && has != "" && has != who {
 		return Refuse(Conflict, "D2", has, "%s already has the name %q in that unit", has, name)
@@ -438,6 +441,13 @@ func (p *Plan) noteMember(id event.GroupID, who event.Principal, comes bool) {
 }
 
 // AddMember adds an account or a group to a group. It has no effect if it is a member already.
+//
+// Rule D4: Only accounts and groups can be members of a group.
+//
+// Rule D5: A group cannot contain itself through other groups. A unit cannot be below itself.
+//
+// Rule D6: A principal can be in at most 1,000 groups. Units can be at most 32 levels deep. One change can have at most
+// 100,000 principals. One step of an import can have at most 20,000 rows.
 func (p *Plan) AddMember(id event.GroupID, who event.Principal) *Fault {
 	group := event.GroupPrincipal(id)
 	switch {

@@ -9,17 +9,7 @@ import (
 	"parley/log/event"
 )
 
-// The rules of the directory. A refusal names its rule.
-//
-//	D1  Form: names are one line of at most 256 bytes, ids are GUIDs in lower case, accounts "sip:user@domain".
-//	D2  One of each: address, GUID, name of a group in the pool, name of a unit in its parent, relative name of an account
-//	    or group in its unit.
-//	D3  Who is named exists.
-//	D4  Members of a group are accounts and groups.
-//	D5  Nothing is in itself: no group through others, no unit below itself.
-//	D6  At most 1,000 groups for one principal, units 32 deep, 100,000 principals in one change.
-//	D7  What is in use is not removed: a unit in which somebody lives, what a category names.
-//	D8  A change names the revision it has seen, and no later change came between.
+// Limits of the directory (rules D1 and D6).
 const (
 	MaxNameBytes   = 256
 	MaxTextBytes   = 1024 // of a description: 256 characters of at most 4 bytes
@@ -80,6 +70,10 @@ func lines(limit int, texts ...[2]string) *Fault {
 	return nil
 }
 
+// name refuses an invalid name of a group or unit.
+//
+// Rule D1: A name is one line of at most 256 bytes. An id is a GUID in lower case. An account's address is
+// `sip:user@domain` in lower case.
 func name(what, text string) *Fault {
 	if text == "" || text != strings.TrimSpace(text) {
 		return Refuse(Invalid, "D1", "", "%s is empty, or has spaces around it", what)

@@ -163,7 +163,21 @@ func (r *Refusal) Because(cause Cause, subject string) *Refusal {
 	return r
 }
 
-// generalRules are the rules for refusals that name none (docs/reference/rules.md).
+// generalRules are the rules for refusals that name none.
+//
+// Rule V1: The values in a request must be valid (`invalid`).
+//
+// Rule V2: Nothing may exceed its limit (`too_large`).
+//
+// Rule V3: The objects that a request names must exist, and the caller must be allowed to know of them (`not_found`).
+//
+// Rule V4: A request must fit the present state: the object is unchanged since the caller read it, a new id is unused,
+// and an object to be removed is not in use (`conflict`, `stale_epoch`).
+//
+// Rule V5: Posting in a room and leaving a room need a session in that room (`not_joined`).
+//
+// Rule V6: The settings of the room and its category must allow the action, such as sharing a file (`forbidden`,
+// `disabled`).
 var generalRules = map[Code]string{
 	CodeInvalid: "V1", CodeTooLarge: "V2", CodeNotFound: "V3", CodeConflict: "V4", CodeStaleEpoch: "V4",
 	CodeNotJoined: "V5", CodeForbidden: "V6", CodeDisabled: "V6",
@@ -171,6 +185,10 @@ var generalRules = map[Code]string{
 
 // Complete adds the general rule, and the caller as principal, where they are missing. Refusals that break no rule, such as
 // CodeUnavailable, stay as they are.
+//
+// Rule "Errors without a rule": `unavailable`: try again. `too_fast`: the user has exceeded a [rate
+// limit](limits.md#rates). `unsupported`: the command is unknown. `not_archived`: an [archive is too far
+// behind](feeds.md#blocking-posts-when-an-archive-falls-behind). `internal`: the server has a defect.
 func Complete(r *Refusal, by event.Principal) {
 	rule, broken := generalRules[r.Code]
 	if !broken {
@@ -221,8 +239,12 @@ func (f *Faults) Refusal(what string) error {
 	return f.first
 }
 
-// Changed refuses a change of something that was changed after the caller read it (rule R13). show is the command that
-// shows it. seen 0 skips the check.
+// Changed compares the revision that the caller has seen with the present one. show is the command that shows the
+// object.
+//
+// Rule R13: Each object has a revision number. A change that names an outdated revision is refused, because somebody
+// else has changed the object meanwhile. Revision 0 matches any revision.
+// Source: SDK PersistentChatErrorCode, DataCollision.
 func Changed(what, show string, seen, now event.Offset) error {
 	if seen != 0 && seen != now {
 		return Refuse(CodeConflict, "cannot change %s: %s", what, Outdated(show, seen)).Breaks("R13", "")

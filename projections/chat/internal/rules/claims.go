@@ -41,6 +41,10 @@ func HashID(parts ...string) event.CommandID {
 }
 
 // KeyReused returns the refusal of a request whose key was used for another one.
+//
+// Rule "Retries": An *idempotency key* identifies a request, so that retries are safe. For 24 hours after a request
+// takes effect, a different request with its key is refused as a conflict (V4). This rule applies to the web client,
+// bots, uploads and the admin API.
 func KeyReused() *refusal.Refusal {
 	return refusal.Refuse(refusal.CodeConflict,
 		"the key of this request was used for another request in the last 24 hours, "+

@@ -66,7 +66,12 @@ func (d *Decider) Parted(x *state.Session, reason event.PartReason) event.Draft 
 		Event: &event.Parted{Endpoint: x.Endpoint, Incarnation: x.Incarnation, Reason: reason}}
 }
 
-// Actor returns the account of the caller, who must be enabled (rule R15).
+// Actor returns the account of the caller, who must be enabled.
+//
+// Rule R15: A user needs an enabled account, and a policy that allows persistent chat. Only the [most specific
+// policy](../administer/users.md#control-who-may-chat-with-a-policy) applies. **Without any policy, an enabled account
+// is sufficient. In Microsoft's server, persistent chat is off by default.**
+// Source: New-CsPersistentChatPolicy; without a policy: ours.
 func (d *Decider) Actor() (*state.User, error) { return d.readActor(new(state.User)) }
 
 // readActor keeps Actor short enough to be inlined, so that the account can be on the caller's stack.
@@ -84,6 +89,11 @@ func (d *Decider) readActor(into *state.User) (*state.User, error) {
 
 // Admit returns a room and the caller's rights there. It refuses a disabled room, and treats a secret room that the caller
 // may not see as missing.
+//
+// Rule R7: Disabling a room ends all sessions in the room at once. Nobody can join a disabled room, or post or read
+// there, and searches do not find it. Its managers still see the room, and find it if they search for disabled rooms.
+// Settings, roles and messages are kept.
+// Source: SDK ChatRoom.IsDisabled; cmdlets.
 func (d *Decider) Admit(what string, id event.RoomID) (*state.Room, state.Rights, error) {
 	u, err := d.Actor()
 	if err != nil {

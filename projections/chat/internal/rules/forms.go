@@ -116,7 +116,7 @@ func CheckOrigin(o *Origin) error {
 // Limits of names and lists.
 const (
 	MaxNameBytes        = 256
-	MaxNameCharacters   = 256 // of a room, a category, an administrator; of a description
+	MaxNameCharacters   = 256 // of a room, a category, an administrator; of a description (database tblNode)
 	MaxTopicCharacters  = 250
 	MaxDescriptionBytes = 1024
 	MaxPrincipalBytes   = 512     // of a principal or an endpoint

@@ -12,6 +12,10 @@ import (
 
 // Kick adds the end of each session in a room whose user will have no right to be there. info, cat and roles are the
 // room's fields, category and changed roles after the decision.
+//
+// Rule R8: A user who loses the right to be in a room leaves the room at once. The cause can be a change of a role,
+// group, unit, category, policy or account. A change is never refused because users would have to leave.
+// Source: SDK ChatRoomSession.
 func (d *Decider) Kick(events []event.Draft, room event.RoomID, info *event.RoomInfo, cat *state.CategoryRow,
 	roles map[event.Principal]event.Role) []event.Draft {
 	shared := d.State.SharedIn(room)

@@ -20,5 +20,5 @@ func (s *State) AdminTokens() iter.Seq[registry.Token] { return s.Reg.Tokens() }
 // AdminToken returns a token.
 func (s *State) AdminToken(id event.TokenID) (registry.Token, bool) { return s.Reg.Token(id) }
 
-// RuleRole is the rule that an administrator needs a role for each action (package roles).
+// RuleRole is the rule for the roles of administrators (package roles).
 const RuleRole = "A1"

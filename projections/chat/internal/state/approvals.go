@@ -93,6 +93,9 @@ func (a *Approval) MayDecline(has roles.Set) bool {
 // AnotherPerson reports whether who acts as second now is somebody else than who acted as first at a time. An address
 // is followed to its person. While approvals are on, whoever has lately asked for the role or a credential of an
 // administrator may be able to act as that one, so they count as the same.
+//
+// Rule A3: The approver must be a different person than the requester, and the request [must not name the
+// approver](approvals.md#who-can-approve).
 func (s *State) AnotherPerson(first event.Principal, at event.Time, second event.Principal, now event.Time) bool {
 	first, _ = s.Author(first, at)
 	one, other := s.PeopleBehind(first, now), s.PeopleBehind(second, now)
@@ -194,9 +197,9 @@ func (s *State) foldApproval(e *event.Envelope, save Saver) error {
 
 // Rules of approvals.
 const (
-	RuleSecond  = "A2" // the change needs a reason and a second administrator
-	RuleAnother = "A3" // who approves is another person than who asks
-	RuleTwo     = "A4" // the pool needs two administrators
+	RuleSecond  = "A2" // the rule for changes that need an approval
+	RuleAnother = "A3" // the rule for who can approve
+	RuleTwo     = "A4" // the rule for the number of administrators
 )
 
 // ApprovalKey returns the key of a request in its table.

@@ -35,8 +35,12 @@ func (g *CategoryRow) code(c *wire.Coder) {
 	wire.Uint(c, 3, &g.Revision)
 }
 
-// Covers reports whether p is inside the category: allowed and not denied (rule R1). in are the principals that contain
-// p.
+// Covers reports whether p is inside the category. in are the principals that contain p.
+//
+// Rule R1: Only principals that a category admits can be members, managers, presenters or creators in that category. A
+// denial overrides an allowance. If the category stops admitting somebody, that person's roles stay, but have no effect
+// meanwhile. The category's rooms are also [hidden](../spec/protocol.md#commands) from users whom it does not admit.
+// Source: features.
 func (g *CategoryRow) Covers(p event.Principal, in []directory.Ref) bool {
 	return g.Allowed.Has(p, in) && !g.Denied.Has(p, in)
 }

@@ -9,6 +9,11 @@ import (
 
 // DirectPlaces returns the categories that allow direct conversations and admit all of some people, by name.
 // A guest category takes only conversations with a guest.
+//
+// Rule "Category of a conversation": A [direct conversation](../start/concepts.md#categories-and-rooms) goes into the
+// first category, by name, that allows direct conversations and admits all the people. That category's archive feeds,
+// legal holds, retention, and settings for files and history apply. If the category turns direct conversations off, the
+// people can still read the conversation, but nobody can post.
 func (s *State) DirectPlaces(people ...event.Principal) []*CategoryRow {
 	return s.directPlaces(people, slices.ContainsFunc(people, s.IsGuest))
 }
@@ -34,7 +39,10 @@ func (s *State) MayOpenDirect(user event.Principal) bool {
 	return len(s.directPlaces([]event.Principal{user}, s.HasGuests())) > 0
 }
 
-// MayOpenNotes reports whether a user can have notes to themselves. A guest category takes none.
+// MayOpenNotes reports whether a user can have notes to themselves.
+//
+// Rule "Notes to oneself": Notes to oneself are a conversation of one person, such as `Direct: alice@example.com`. They
+// begin in the web client. Guests have none.
 func (s *State) MayOpenNotes(user event.Principal) bool {
 	return s.Uses(event.Format07) && !s.IsGuest(user) && len(s.DirectPlaces(user)) > 0
 }

@@ -16,10 +16,10 @@ import (
 
 // Rules about second factors.
 const (
-	RuleSecondFactor = "I3" // whoever has enrolled a second factor must show one
-	RuleFactorOnce   = "I4" // a code, or the answer of a passkey, works once
-	RuleCodePause    = "I5" // after several wrong codes, codes are refused for a while
-	RuleFactorNeeded = "I6" // where the pool requires it, a role or every person needs a second factor
+	RuleSecondFactor = "I3" // the rule for enrolled factors
+	RuleFactorOnce   = "I4" // the rule for reused codes
+	RuleCodePause    = "I5" // the rule for wrong codes
+	RuleFactorNeeded = "I6" // the rule for required factors
 )
 
 // Limits of second factors.
@@ -103,6 +103,8 @@ func (e *Enrolment) Devices() int {
 }
 
 // CheckPause refuses during the pause after a wrong code. The pause doubles with each further one.
+//
+// Rule I5: Repeated [wrong codes](sign-in.md#wrong-and-reused-codes) cause a delay.
 func (e *Enrolment) CheckPause(now event.Time) error {
 	if e.wrong < freeWrongCodes {
 		return nil
@@ -260,7 +262,12 @@ func (s *State) LacksFactor(in *SignedIn) bool {
 // FactorRequired reports whether the pool requires a second factor for all roles.
 func (s *State) FactorRequired() bool { return s.factorRule.Len() > 0 }
 
-// NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
+// NeedsFactor reports whether the pool requires a second factor of a user, because of a role or of everybody.
+//
+// Rule I6: If the pool requires a second factor, an account with a role cannot use the console without a factor, and
+// cannot remove its last factor. An account that is bound to single sign-on needs single sign-on or an administrator's
+// link to enrol its first factor. If [everybody needs a
+// factor](../administer/second-factor.md#require-a-second-factor-of-everybody), this applies to all people and clients.
 func (s *State) NeedsFactor(user event.Principal) bool {
 	return s.NeedsFactorToChat(user) || s.FactorRequired() && s.Reg.Admin(user) != 0
 }

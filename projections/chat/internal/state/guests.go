@@ -18,7 +18,7 @@ const GuestGroup event.GroupID = "6e57a1c2-93d4-4f0b-8a65-0c1d7be4f319"
 // AllGuests is GuestGroup as a principal.
 const AllGuests = event.Principal("group:" + GuestGroup)
 
-// RuleGuestConversation is the rule that a direct conversation with a guest needs a shared room.
+// RuleGuestConversation is the rule for direct conversations with guests.
 const RuleGuestConversation = "G4"
 
 // HasGuests reports whether the pool has the group of guests, which stays after the last guest.
@@ -120,7 +120,10 @@ func (s *State) StrangerToGuest(people []event.Principal) event.Principal {
 }
 
 // LacksSharedRoom reports whether a room is a direct conversation of a guest category in which nobody may write any
-// more, because it has no guest, or a guest who no longer shares a room with each of the others (rule G4).
+// more.
+//
+// Rule G4: A guest category takes only direct conversations with a guest, who must share a room with each of the
+// others.
 func (s *State) LacksSharedRoom(r *Room) bool {
 	if r.Info.Direct == 0 || !s.CategoryTable.Get(r.Info.Category).Info.Guests {
 		return false
@@ -135,7 +138,9 @@ func (s *State) LacksSharedRoom(r *Room) bool {
 }
 
 // WithGuestEntry returns the fields of a category with the group of guests in the right list: among the allowed of a
-// guest category, among the denied of any other, and nowhere in a pool without guests (rule G2).
+// guest category, among the denied of any other, and nowhere in a pool without guests.
+//
+// Rule G2: Every category but a guest category denies the group of guests.
 func (s *State) WithGuestEntry(info event.CategoryInfo) event.CategoryInfo {
 	listed := func(list []event.Principal, wanted bool) []event.Principal {
 		switch has := slices.Contains(list, AllGuests); {

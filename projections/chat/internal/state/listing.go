@@ -11,8 +11,13 @@ import (
 // This file has the rules for which rooms are in a user's list, and which messages are unread there. Neither depends on the size of
 // the pool, or on when a client has connected.
 
-// Listed reports whether a room is one of a user's own: the user follows it, has joined it, or has a role in it and has not left it. A
-// direct conversation comes with its first message, and comes back with the next one after the user has left it.
+// Listed reports whether a room is one of a user's own. Marking a message as read adds its room to the list. Merely
+// reading a room in the web client does not.
+//
+// Rule "Room list": A user's list of rooms is the same on all devices. It contains the rooms that the user has joined
+// or follows, and the rooms in which the user is a member or manager, unless the user has left them. A direct
+// conversation appears with its first message. If the user leaves the conversation, the next message brings it back.
+// Leaving a room changes no role, so the user can join again.
 func (s *State) Listed(r *Room, user event.Principal) bool {
 	rights, m := s.Rights(r.ID, user), s.Mark(user, r.ID)
 	role := rights.Member || rights.Manager
@@ -50,6 +55,14 @@ func (s *State) Markers(room event.RoomID) iter.Seq[event.Principal] {
 // ReadUpTo returns the id of the last message of a room that counts as read by a user. The later ones are unread, but for Room.Aside,
 // Room.Unposted, Room.Removed and Room.Folded. Nothing is unread in a room that is not Listed, and nothing from before
 // the user's time.
+//
+// The web client also skips the user's own messages, replies that are shown only in their thread, and other replies and
+// mentions that the user has had on screen.
+//
+// Rule "Unread messages": A *read marker* stores how far a user has read in a room. Later messages are unread. Without
+// a marker, unread messages begin where the user got access. Corrections, reactions and pins never count as unread. Nor
+// do imported, withdrawn, removed and expired messages. When more than 100 messages follow the read marker, and in
+// [rare cases](../develop/inside-a-node.md#unread-counts), the unread count can be too high.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	m := s.Mark(user, r.ID)
 	read := m.Read

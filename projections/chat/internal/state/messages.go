@@ -28,8 +28,13 @@ func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 	return nil
 }
 
-// ShowsHistory reports whether a room shows its history to the users who may read it. Its category may have that turned off
-// (rule R14).
+// ShowsHistory reports whether a room shows its history to the users who may read it.
+//
+// Rule R14: If a category has the chat history turned off, users cannot read or search the history of its rooms. When
+// the history is turned on again, older messages are visible again, but not the messages that were posted meanwhile.
+// Administrators can read, search and remove all messages. **Microsoft's server is described as storing nothing while
+// the history is off. parley's audit log contains all messages, and archive feeds deliver them.**
+// Source: features; the log: ours.
 func (s *State) ShowsHistory(room event.RoomID) bool {
 	r := s.RoomTable.Get(room)
 	return r != nil && s.CategoryTable.Get(r.Info.Category).Info.ChatHistory

@@ -113,6 +113,17 @@ func (g gate) Hides(r Rights) bool { return g.secret && !r.Member && !r.Manager 
 
 // RightsIn has the rules for rights in a room, for an enabled user. in are the principals that contain the user. It
 // takes values, so that a decision can check a room as it will be.
+//
+// The kinds of privacy are those of Microsoft's server (SDK ChatRoomPrivacy; database tblNode: open 6, scope 3, private
+// 2).
+//
+// Rule R5: Only members can enter a closed or secret room, or read its history. Managers who are not members cannot.
+// Presenters must be members, directly or through a group. In an open room, presenters need not be members.
+// Source: New-CsPersistentChatRoom; SDK BeginFindUsersOrGroupsForRole; the open room: ours.
+//
+// Rule R6: In an auditorium, only presenters can post, and everybody who can enter can read. Managers must be
+// presenters to post. Other rooms have no presenters, so a room that stops being an auditorium loses its presenters.
+// Source: SDK ChatRoomBehavior.
 func RightsIn(g gate, cat *CategoryRow, user *User, in []directory.Ref, role event.Role) Rights {
 	if cat == nil || user == nil || !cat.Covers(user.URI, in) {
 		return Rights{}

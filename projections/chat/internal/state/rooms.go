@@ -367,8 +367,12 @@ func (s *State) LastMessage(id event.RoomID) uint64 {
 	return 0
 }
 
-// count changes the number of participants. A room above the limit is quiet until fewer than 80 % of the limit are left
-// (docs/reference/rules.md, Presence in rooms).
+// count changes the number of participants.
+//
+// Rule "Quiet rooms": A room with more participants than the [limit](#limits) `--participant-update-limit` is *quiet*:
+// its users get the number of participants, but are not told who is there, joins or leaves. The room stays quiet until
+// the number of participants falls below 80 % of the limit.
+// Source: Set-CsPersistentChatConfiguration; SDK ChatRoomSession.Participants.
 func (t *tally) count(by, limit int) {
 	t.Participants += by
 	switch {

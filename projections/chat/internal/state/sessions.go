@@ -171,7 +171,11 @@ func (s *State) dropSession(save Saver, x Session) {
 	}
 }
 
-// Participates reports whether a user has a session in a room, on any endpoint and node.
+// Participates reports whether a user is a participant of a room.
+//
+// Rule "Participants": A *participant* is a user with at least one session in the room, on any device and node. The
+// other participants are told when the user's first session begins, and when the last session ends.
+// Source: ours; that users are followed by device: SfBServerEnforcer CSIPParser.
 func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
 	for _, link := range s.SessionIndex.Between(user, room) {
 		if !s.hasEnded(link.Value) {

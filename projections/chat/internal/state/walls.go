@@ -17,10 +17,10 @@ import (
 
 // The rules of walls.
 const (
-	RuleWall     = "W1" // people of a side have only the rooms of that side
-	RuleFrozen   = "W2" // a room takes the side of its people, and is frozen if it has both
-	RuleAcross   = "W3" // nobody is brought into a room of the other side
-	RuleSides    = "W4" // a wall has two sides that have nobody in common
+	RuleWall     = "W1" // the rule for the rooms of a side
+	RuleFrozen   = "W2" // the rule for rooms that get a side or are frozen
+	RuleAcross   = "W3" // the rule for adding people to a room
+	RuleSides    = "W4" // the rule for the sides of a barrier
 	RuleCrossing = "W5"
 )
 

@@ -86,6 +86,9 @@ func (s *State) BindingSides(r *Room, user event.Principal, own *barriers.Sides)
 }
 
 // walled returns what the walls leave of a person's rights in a room.
+//
+// Rule W1: People on a side have rights only in rooms that belong to their side, in exempt rooms, and through a wall
+// crossing. They can use any other room only once W2 has given it to their side.
 func (s *State) walled(rights Rights, r *Room, user event.Principal, own *barriers.Sides) Rights {
 	t := StandingOf(r)
 	rights.Post = rights.Post && !t.Frozen().Any()

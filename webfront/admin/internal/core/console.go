@@ -15,6 +15,8 @@ import (
 const userHeader = "Parley-User"
 
 // visitor is authenticate for a request without a token.
+//
+// Rule I7: The console accepts a sign-in for 12 hours.
 func (a *Server) visitor(r *http.Request, current bool) (c Caller, known bool) {
 	if a.Visitor == nil || !current {
 		return c, false

@@ -91,7 +91,9 @@ type ImportDirectory struct {
 // MaxImportRows bounds one import, so that its events fit into one entry of the log.
 const MaxImportRows = 20_000
 
-// stale refuses a change of something that was changed after the caller read it (rule D8). show is the command that shows it.
+// stale compares the revision that the caller has seen with the present one. show is the command that shows the object.
+//
+// Rule D8: A change of an account, group or unit is refused if it names an outdated revision (R13).
 func stale(what, show string, seen, now event.Offset) error {
 	if seen == 0 || seen == now {
 		return nil
@@ -128,8 +130,10 @@ func (d Decider) follow(what string, p *plan.Plan, r rules.Result) (rules.Decisi
 	return out, nil
 }
 
-// unnamed refuses to remove a side of a wall, or a group or unit that a category names or that has a policy (rule
-// D7): a denied group must not be admitted because it is gone.
+// unnamed refuses to remove a group or unit that is in use: a denied group must not be admitted because it is gone.
+//
+// Rule D7: Objects in use cannot be removed: a unit that contains accounts, groups or units; a group or unit that a
+// category names or that has a policy; a side of an information barrier.
 func (d Decider) unnamed(what string, removals []event.Event) (err error) {
 	gone := map[directory.Ref]event.Principal{}
 	for _, e := range removals {

@@ -80,6 +80,11 @@ func refuseWithoutFactor(user event.Principal) error {
 }
 
 // checkFactor refuses a sign-in that lacks a second factor or repeats one. SIP has no way to show a factor.
+//
+// Rule I3: A user who has enrolled a [second factor](../administer/second-factor.md) must use a factor to sign in with
+// a browser, or to get a token for a bot.
+//
+// Rule I4: A one-time code, a recovery code and the response of a passkey each work once.
 func (d Decider) checkFactor(c *SignIn) error {
 	enrolled, proof := d.State.Enrolments.Get(d.By), &c.Factor
 	switch {

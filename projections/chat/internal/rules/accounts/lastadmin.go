@@ -10,11 +10,15 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// RuleLastAdministrator is the rule that no command of an administrator leaves the pool without one.
+// RuleLastAdministrator is the rule for the last administrator.
 const RuleLastAdministrator = "A5"
 
 // KeepsAnAdministrator refuses a decision after which nobody can use the role administrator. It compares the states
-// before and after, so the command does not matter. A directory sync is exempt: a leaver must lose access.
+// before and after, so the command does not matter.
+//
+// Rule A5: An administrator's command or a [groups claim](single-sign-on.md#groups) cannot lock out the last
+// administrator. At least one administrator must keep an enabled account, a valid token, or a credential in the
+// configuration file. A directory sync can still disable a leaver.
 func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
 	if !d.Trusted || d.IsPool() || !slices.ContainsFunc(events, mayEndAdministrator) {
 		return nil

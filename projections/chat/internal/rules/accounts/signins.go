@@ -21,8 +21,8 @@ const (
 
 // Rules about sign-ins.
 const (
-	RuleEnded = "I1" // what was proven before a user's access ended counts no more
-	RuleBound = "I2" // an account is bound to one subject of one issuer, and a subject to one account
+	RuleEnded = "I1" // the rule for ended sign-ins and tokens
+	RuleBound = "I2" // the rule for the binding to single sign-on
 )
 
 // signInNumber is the reverse of SignInIDOf.
@@ -103,6 +103,10 @@ func (c *SignIn) check() error {
 	return rules.CheckLine("the subject", c.Subject, rules.MaxPrincipalBytes)
 }
 
+// SignIn decides a sign-in whose credentials the caller has checked.
+//
+// Rule I2: An account is [bound to one person](single-sign-on.md#identity) at the single sign-on provider, and that
+// person to one account.
 func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	if err := c.check(); err != nil {
 		return rules.Decision{}, err

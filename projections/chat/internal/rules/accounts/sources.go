@@ -55,7 +55,7 @@ const MaxDirectoryServers = 8
 // maxPeopleFilterBytes leaves room for a filter that names some dozens of groups.
 const maxPeopleFilterBytes = 8192
 
-// RuleOvertaken is the rule that a run ends when its directory was changed, or read by another run, since it began.
+// RuleOvertaken is the rule for overtaken directory syncs.
 const RuleOvertaken = "D9"
 
 func (d Decider) SetDirectory(c *SetDirectory) (rules.Decision, error) {
@@ -103,6 +103,10 @@ func (d Decider) RemoveDirectory(c *RemoveDirectory) (rules.Decision, error) {
 	return d.One("", &event.DirectoryRemoved{Directory: c.Directory}, rules.Result{})
 }
 
+// SyncDirectory decides one step of a directory sync.
+//
+// Rule D9: A step of a [directory sync](directory.md) is refused if, since that sync began, the directory's settings
+// were changed or another sync has changed something.
 func (d Decider) SyncDirectory(c *SyncDirectory) (rules.Decision, error) {
 	switch x := d.State.SourceTable.Get(c.Directory); {
 	case x == nil:

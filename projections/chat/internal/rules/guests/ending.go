@@ -15,6 +15,10 @@ import (
 //
 // It refuses to give a guest rooms of both sides of an information barrier. If a new barrier or a change of the
 // directory has that effect, it disables the guest instead, because such changes must not wait for a guest.
+//
+// Rule G5: A guest's access ends at its date, and with the last room.
+//
+// Rule G6: No enabled guest has rooms on both sides of an information barrier.
 func (d Decider) WithEndedGuests(out rules.Decision) (rules.Decision, error) {
 	changes := func(e event.Draft) bool { return changesRoomsOfGuests(d.State, &e) }
 	if !slices.ContainsFunc(out.Events, changes) {

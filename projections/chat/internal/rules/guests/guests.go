@@ -13,10 +13,10 @@ import (
 
 // The rules. state.RuleGuestConversation is G4.
 const (
-	RuleAccount = "G1" // a guest is in the group of guests and nothing else, and has only a password
-	RuleRoom    = "G3" // rooms of a guest category are secret, and their roles name their people
-	RuleEnd     = "G5" // access ends at the date, and with the last room
-	RuleBarrier = "G6" // no guest connects the sides of an information barrier
+	RuleAccount = "G1" // the rule for the account of a guest
+	RuleRoom    = "G3" // the rule for rooms of a guest category
+	RuleEnd     = "G5" // the rule for the end of a guest's access
+	RuleBarrier = "G6" // the rule for guests and information barriers
 )
 
 // groupName differs from "Guests", which Active Directory and many firms use for a group of their own.
@@ -27,6 +27,9 @@ type Decider struct{ *rules.Decider }
 
 // WithGuests refuses a decision that breaks a rule for guests, and adds the events that put new guests into their
 // group.
+//
+// Rule G1: A [guest](../administer/guests.md) is in the built-in group of guests and no other, has no role or token,
+// and signs in only to the web client.
 func (d Decider) WithGuests(out rules.Decision) (rules.Decision, error) {
 	concerned := false
 	for i := range out.Events {

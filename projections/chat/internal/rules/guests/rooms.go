@@ -9,6 +9,9 @@ import (
 )
 
 // checkRoom refuses a room of a guest category that a guest could find or enter without being named, or could manage.
+//
+// Rule G3: Rooms of a guest category are secret. Their roles name accounts, units or groups of staff, and no guest
+// manages them.
 func checkRoom(s *state.State, r *state.Room) error {
 	if !s.IsGuestRoom(r.ID) {
 		return nil

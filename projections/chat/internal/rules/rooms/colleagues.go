@@ -8,7 +8,7 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// RuleColleagues is the rule of who may add members to an open room.
+// RuleColleagues is the rule for adding members to an open room.
 const RuleColleagues = "R22"
 
 // MaxColleagues is the most people in one AddColleagues.
@@ -19,6 +19,10 @@ func MayAddColleagues(s *state.State, r *state.Room, user event.Principal) bool 
 	return r.Info.Privacy == event.PrivacyOpen && s.Rights(r.ID, user).Post && s.Listed(r, user)
 }
 
+// AddColleagues decides the members that a user adds to an open room.
+//
+// Rule R22: A user who may post in an open room, and has it in their [room list](#lists-and-unread-messages), can add
+// members, up to 50 at once. Each new member must be a person who may already enter the room.
 func (d Decider) AddColleagues(c *chatcmd.AddColleagues) (rules.Decision, error) {
 	const what = "add people"
 	r, _, err := d.Admit(what, c.Room)

@@ -35,8 +35,27 @@ type Version struct {
 	Bot              bool            `wire:"9"` // the first version was sent with a token
 }
 
-// Correct decides a correction or a withdrawal (rule R16). What the caller's node has read counts only if no message of the room was
-// replaced or removed since.
+// Correct decides a correction or a withdrawal. The state has no authors and times of old messages, so the caller's
+// node reads them in its history. What the node has read counts only if no message of the room was replaced or removed
+// since.
+//
+// If the newest version expires while a legal hold keeps an earlier version, users do not see the earlier version
+// again. If the web client must fetch the newest version separately, the audit log records another read.
+//
+// Rule R16: Users can [edit and delete](#corrections) their own messages in rooms where they may post, for 24 hours
+// after the first version. They cannot change imported, deleted or removed messages, or messages whose text an
+// administrator has replaced. Nor can they change messages in a room whose category forbids corrections.
+// Source: ours; XEP-0308, Last Message Correction.
+//
+// Rule "Edits and deletions": When a user edits a message, parley stores a *correction*: a new message that refers to
+// the edited one. When a user deletes a message, parley stores a *withdrawal*: a correction without text. Users see
+// only the newest version. The audit log, archives, legal holds and retention treat each version as a message.
+//
+// Rule "Forbidding corrections": `parley category set NAME --corrections=false` forbids corrections and withdrawals in
+// all rooms of the category, even for messages that were posted earlier.
+//
+// Rule "Files of corrected messages": Users cannot download a file once each message with it is withdrawn, or edited to
+// omit the file. Posting a new link does not restore access.
 func (d Decider) Correct(c *Correct) (rules.Decision, error) {
 	room, old := c.New.Room, &c.Old
 	r, _, err := d.Admit("correct the message", room)

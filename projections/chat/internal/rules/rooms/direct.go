@@ -31,6 +31,16 @@ type OpenDirect struct {
 	Notes bool `wire:"2"`
 }
 
+// OpenDirect finds or creates a direct conversation. People get a new conversation if their old one is no longer
+// allowed in its category. A person who changes sides at an information barrier gets new notes.
+//
+// Rule R20: A [direct conversation](#direct-conversations) needs a category that allows direct conversations and admits
+// all its people. Nobody can be added to a direct conversation, and it has no manager.
+//
+// Rule "Beginning a conversation": Beginning a conversation needs no right to create rooms. Only an [information
+// barrier](../compliance/information-barriers.md) prevents conversations between people whom the category admits. The
+// same people continue their existing conversation, even after address changes. A new owner of an address gets a
+// different conversation.
 func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err
@@ -111,6 +121,10 @@ func (d Decider) noDirect(people []event.Principal) *refusal.Refusal {
 }
 
 // directName returns a name that is free. It has a number if an earlier conversation had the same addresses.
+//
+// Rule "Name of a conversation": The name has the form `Direct: alice@example.com + bob@example.com`, with the
+// addresses that the people had when the conversation began. SIP clients, archives, exports and administrators see this
+// name.
 func directName(s *state.State, people []event.Principal) string {
 	var addresses []string
 	for _, p := range people {
@@ -131,6 +145,9 @@ func directName(s *state.State, people []event.Principal) string {
 
 // checkDirect refuses what would let others into a direct conversation, or let a room pass for one. old is nil for a new room; only
 // an import creates a conversation that way.
+//
+// Rule "Changing a conversation": Administrators can disable, rename, move or remove a conversation, and remove
+// members. They cannot add a role or an add-in, or change the privacy.
 func (d Decider) checkDirect(id event.RoomID, old, info *event.RoomInfo, access []event.Access) error {
 	refuse := func(why string) error {
 		return refusal.InRoom(id, refusal.CodeForbidden, "cannot save room %q: %s", info.Name, why).Breaks(RuleDirect, "")

@@ -179,7 +179,7 @@ func (d Decider) ReleaseHold(c *ReleaseHold) (rules.Decision, error) {
 	return d.One("", &event.HoldReleased{Hold: c.Hold, Reason: c.Reason}, rules.Result{})
 }
 
-// RuleHold is the rule that a message under a legal hold is not removed.
+// RuleHold is the rule for legal holds.
 const RuleHold = "H1"
 
 // Held collects messages that are under legal holds, for a refusal.
@@ -274,6 +274,8 @@ func quoteNames(names []string) string {
 }
 
 // heldOf returns which of the messages to be removed are under a hold.
+//
+// Rule H1: Messages under a [legal hold](../compliance/retention.md) cannot be removed.
 func heldOf(c *RemoveMessages, keeps []event.Keep) (held Held) {
 	if len(keeps) == 0 {
 		return held

@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// RuleImport is the rule that a message is imported once.
+// RuleImport is the rule for repeated imports.
 const RuleImport = "R17"
 
 // ImportMessages puts messages of an export file into a room, at most MaxImportMessages. If one message is invalid none is
@@ -90,6 +90,10 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	wire.Uint(c, 69, &m.VersionOf)
 }
 
+// ImportMessages decides one step of an import. If another import has changed the room since the caller compared the
+// messages with its history, the step is refused and the caller compares again.
+//
+// Rule R17: A message is imported only once, even if it was later removed or purged.
 func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 	r := d.State.RoomTable.Get(c.Room)
 	if r == nil {

@@ -15,7 +15,7 @@ import (
 
 // Limits of messages and searches. Those that a configuration sets are in policy.DefaultConfiguration.
 const (
-	MaxHistory        = 500   // messages in one answer
+	MaxHistory        = 500   // messages in one answer: the highest DefaultChatHistory of Microsoft's server
 	MaxRTFBytes       = 64000 // UTF-8 bytes of the RTF form of a message
 	MaxLinks          = 100   // of one message
 	MaxQueryBytes     = 1024
@@ -189,9 +189,14 @@ func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
 	return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: only members may post in room %s, and %s is not one; a manager of the room can add members", what, r.ID, d.By).Breaks("R6", d.By)
 }
 
-// RuleReadOnly is the rule that nobody writes in an archived room.
+// RuleReadOnly is the rule for archived rooms.
 const RuleReadOnly = "R23"
 
+// refuseReadOnly returns the refusal of a write to an archived room.
+//
+// Rule R23: An archived room (`read_only`) accepts no messages, corrections, reactions or pins, not even from its
+// managers. People can still enter, read and search it. Managers and administrators can archive and reopen a room.
+// Retention, removals and imports work as before.
 func refuseReadOnly(what string, r *state.Room) *refusal.Refusal {
 	return refusal.InRoom(r.ID, refusal.CodeForbidden,
 		"cannot %s: the room is archived, and so read-only; a manager can reopen it", what).Breaks(RuleReadOnly, "")
@@ -254,6 +259,9 @@ func checkPost(c *Post, limits event.ConfigurationInfo, files bool) error {
 }
 
 // checkTraits refuses invalid traits of the message with an id, whether it is posted or imported.
+//
+// Rule "Replies": A reply contains no copy of the message that it answers. The quote above a reply shows the original's
+// current text, and only to people who may read it.
 func checkTraits(t *event.Traits, id uint64) *refusal.Refusal {
 	for _, trait := range t.Listed() {
 		if name, value, _ := strings.Cut(trait, "="); rules.CheckLine(name, value, rules.MaxNameBytes) != nil {

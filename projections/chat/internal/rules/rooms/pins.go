@@ -17,6 +17,14 @@ type SetPin struct {
 	Undo bool         `wire:"3"`
 }
 
+// SetPin decides a pin. A pin ends with its message even if a legal hold on people keeps the message. An import that
+// brings too many pins unpins the oldest.
+//
+// Rule R19: Everybody who may post in a room can pin and unpin its messages. The room's managers can pin and unpin too,
+// if they may enter the room.
+//
+// Rule "Pins": A pin stays when its message is edited. The pin ends when the message is withdrawn, removed, replaced or
+// expires.
 func (d Decider) SetPin(c *SetPin) (rules.Decision, error) {
 	what := map[bool]string{false: "pin the message", true: "unpin the message"}[c.Undo]
 	rights, err := d.annotating(what, RulePin, c.Room, &c.To)

@@ -56,7 +56,15 @@ var oneEmoji = regexp.MustCompile(`^(?:` + pictograph + `(?:\x{200D}` + pictogra
 // IsEmoji reports whether a text is one emoji.
 func IsEmoji(text string) bool { return oneEmoji.MatchString(text) }
 
-// React decides a reaction (R18).
+// React decides a reaction. Simultaneous reactions can exceed the limits slightly. An emoji counts as the same with and
+// without a variation selector, and as different with another skin tone.
+//
+// Rule R18: Everybody who may enter a room can [react](#replies-reactions-and-pins) to its messages, even in an
+// auditorium. A reaction is one emoji.
+// Source: ours; Unicode Technical Standard 51.
+//
+// Rule "Reactions": Only the user who reacted can undo a reaction. A reaction stays when its message is edited. When
+// the message is gone, [the emoji is erased](retention.md#removals).
 func (d Decider) React(c *React) (rules.Decision, error) {
 	if _, err := d.annotating("react", RuleReact, c.Room, &c.To); err != nil {
 		return rules.Decision{}, err
@@ -76,6 +84,10 @@ func (d Decider) React(c *React) (rules.Decision, error) {
 }
 
 // annotating checks what reactions and pins have in common: the caller is in the room, and the message is there to be seen.
+//
+// Rule "Refused reactions and pins": Reactions and pins are refused if the room is disabled or has its history turned
+// off, or if a lagging archive feed [blocks posts](feeds.md#blocking-posts-when-an-archive-falls-behind). They are also
+// refused for a message that is withdrawn, removed or replaced.
 func (d Decider) annotating(what, rule string, room event.RoomID, to *Target) (state.Rights, error) {
 	r, rights, err := d.Admit(what, room)
 	if err != nil {

@@ -138,7 +138,11 @@ func (d Decider) checkListed(verb string, room event.RoomID, list []event.Messag
 	return nil
 }
 
-// RemoveMessages removes single messages (R9).
+// RemoveMessages removes single messages. The table of commands refuses users, with R9 and not A1.
+//
+// Rule R9: Users cannot remove messages. Administrators can remove single messages, replace them with a text, or clear
+// a room up to a time. See [Erasing](../compliance/erasing.md).
+// Source: Remove-CsPersistentChatMessage, Clear-CsPersistentChatRoom.
 func (d Decider) RemoveMessages(c *RemoveMessages) (rules.Decision, error) {
 	if d.State.RoomTable.Get(c.Room) == nil {
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeNotFound, "cannot remove the messages: there is no room %s", c.Room)

@@ -52,6 +52,15 @@ func RoomAddress(domain string, id event.RoomID) string {
 }
 
 // checkRoom refuses invalid fields, and trims the name. addIn is the room's present add-in.
+//
+// Rule R11: A room either inherits the setting for invitations from its category, or turns invitations off. A room
+// cannot turn invitations on if the category has them off.
+// Source: features.
+//
+// Rule R12: The name of a room is unique in the pool, regardless of case. A room may have the name of a category.
+// Categories, feeds, add-ins, legal holds and information barriers need unique names too. So do endpoint addresses and
+// tokens. Each scope has at most one policy.
+// Source: New-CsPersistentChatRoom; SDK PersistentChatErrorCode, DuplicateRoomName.
 func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) error {
 	info.Name = strings.TrimSpace(info.Name)
 	if err := rules.CheckTitle("room", info.Name, rules.MaxNameCharacters); err != nil {
@@ -105,7 +114,15 @@ func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) 
 	return nil
 }
 
-// CreateRoom creates a room with the defaults of rule R3. A user who creates one becomes its manager (R2).
+// CreateRoom decides a new room.
+//
+// Rule R2: Administrators can create rooms. Users whom a category lists as creators can create rooms in it, if the
+// category admits them. A user who creates a room becomes its manager, but not a member.
+// Source: cmdlets; SDK guide.
+//
+// Rule R3: By default, a new room is closed, is not an auditorium, and inherits the category's setting for invitations.
+// Nobody but its creator (R2) has a role in it. The creator can choose other values.
+// Source: features; New-CsPersistentChatRoom.
 func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 	info := c.Info
 	cat := d.State.CategoryTable.Get(info.Category)
@@ -179,8 +196,16 @@ func Or[T ~string](v, def T) T {
 	return v
 }
 
-// ChangeRoom replaces the fields. A manager may change everything but the category (R4); a move also needs the right to
-// create rooms in the new one (R10). The sessions of users who lose the right to be in the room end.
+// ChangeRoom replaces the fields, and ends the sessions of users who lose the right to be in the room.
+//
+// Rule R4: A manager can change everything in the room except its category, and can disable and enable the room. Only
+// administrators can remove a room.
+// Source: cmdlets; Remove-CsPersistentChatRoom.
+//
+// Rule R10: An administrator can move a room to another category. A manager of the room can move it too, if the manager
+// is a creator in the new category. Users and groups that the new category does not allow lose their roles. Users whom
+// the new category does not admit leave the room.
+// Source: cmdlets; SDK BeginChangeParentCategory.
 func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	r := d.State.RoomTable.Get(c.ID)
 	if r == nil {
@@ -254,9 +279,12 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	return out, err
 }
 
-// RuleGuestHistory is the rule that a manager is warned before a guest gets a room's earlier messages.
+// RuleGuestHistory is the rule for earlier messages and guests.
 const RuleGuestHistory = "G7"
 
+// checkHistoryWarning refuses to add a guest without a confirmation.
+//
+// Rule G7: A manager must confirm that a new guest gets the room's earlier messages.
 func (d Decider) checkHistoryWarning(c *ChangeRoom) error {
 	if d.Trusted || c.SharesHistory || d.State.LastMessage(c.ID) == 0 {
 		return nil
@@ -272,10 +300,12 @@ func (d Decider) checkHistoryWarning(c *ChangeRoom) error {
 	return nil
 }
 
-// RuleManager is the rule that users cannot leave a room without a manager.
+// RuleManager is the rule for a room's last manager.
 const RuleManager = "R21"
 
 // keepsManager reports whether a room has a manager after these changes of roles.
+//
+// Rule R21: Only an administrator can remove the last manager of a room.
 func keepsManager(s *state.State, room event.RoomID, roles map[event.Principal]event.Role) bool {
 	for _, role := range roles {
 		if role&event.RoleManager != 0 {

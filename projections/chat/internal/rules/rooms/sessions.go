@@ -49,6 +49,10 @@ func (d Decider) MayJoin(id event.RoomID) error {
 }
 
 // Join opens sessions (rules R1, R5 and R7). Joining again succeeds without an event.
+//
+// Rule "Sessions": A *session* is one device in one room. The sessions of a connection or a node end when that
+// connection or node is lost.
+// Source: SDK ChatRoomSession.BeginJoin.
 func (d Decider) Join(c *Join) (rules.Decision, error) {
 	if err := checkRooms("join", c.Rooms); err != nil {
 		return rules.Decision{}, err

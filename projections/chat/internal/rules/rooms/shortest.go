@@ -10,7 +10,7 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// RuleShortest is the rule that nothing is erased before the shortest retention has ended.
+// RuleShortest is the rule for the minimum retention.
 const RuleShortest = "H2"
 
 // Early collects messages that are younger than the shortest retention, for a refusal.
@@ -79,6 +79,9 @@ func (d Decider) byBothTimes(room event.RoomID, check func(now event.Time) error
 }
 
 // mayErase refuses to remove listed messages too early. Without facts they count as posted now.
+//
+// Rule H2: Nothing is erased before its [minimum retention](../compliance/retention.md) has ended, even if the period
+// was lowered or the room was moved. Messages can still be [hidden](retention.md#hidden-messages).
 func (d Decider) mayErase(c *RemoveMessages) error {
 	return d.byBothTimes(c.Room, func(now event.Time) error { return d.mayEraseAt(c, now) })
 }

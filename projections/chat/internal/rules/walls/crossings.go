@@ -48,6 +48,10 @@ func (*EndCrossings) Code(*wire.Coder) {}
 
 func (d Decider) EndCrossings(*EndCrossings) (rules.Decision, error) { return rules.Decision{}, nil }
 
+// AskCrossing decides the request for a wall crossing.
+//
+// Rule W5: A wall crossing needs one person, one room, a reason, an end time, and the approval of a second compliance
+// officer or administrator. It gives no access after its end time.
 func (d Decider) AskCrossing(c *AskCrossing) (rules.Decision, error) {
 	r, u, reason := d.State.RoomTable.Get(c.Room), d.State.Dir.User(c.User), strings.TrimSpace(c.Reason)
 	if r == nil {

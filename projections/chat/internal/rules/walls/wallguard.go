@@ -15,8 +15,12 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// WithWalls adds to a decision what follows from the walls, or refuses it: rooms take the side of the people who come into them
-// (rule W2), and those whom a wall now keeps out leave (W1). It goes by the events, so it holds for every command.
+// WithWalls adds to a decision what follows from the information barriers, or refuses it. People whom a barrier now
+// keeps out leave (W1). It goes by the events, so it holds for every command.
+//
+// Rule W2: A room that belongs to no side is given to the first side whose people get access to it, unless another
+// barrier keeps those people out (event `rooms_sided`). A room with people of both sides is frozen: neither side can
+// use it. Only a frozen room can be given to a side by hand.
 func (d Decider) WithWalls(out rules.Decision, c rules.Command) (rules.Decision, error) {
 	if _, sets := c.(*SetWall); !sets && d.State.Sides == nil || len(out.Events) == 0 {
 		return out, nil
@@ -172,7 +176,11 @@ func (g *guard) recall(w *state.Wall, past []event.Claim) {
 	}
 }
 
-// bring refuses a change of a room that would bring in somebody whom a wall keeps out, or both sides of one (rule W3).
+// bring checks the new roles of a room. An added group may contain people who are on both sides, or who already had a
+// role in the room. The barrier still keeps these people out.
+//
+// Rule W3: A change of a room, or an import of messages, is refused if it adds somebody whom a barrier keeps out. A
+// change of a room is also refused if it adds people of both sides.
 func (g *guard) bring(id event.RoomID, access []event.Access) error {
 	old, r := g.State.RoomTable.Get(id), g.next.RoomTable.Get(id)
 	var came barriers.Sides

@@ -62,7 +62,10 @@ func (d Decider) SetWall(c *SetWall) (rules.Decision, error) {
 	return d.One("", &event.WallSet{Wall: event.WallID(id), Info: info}, rules.Result{})
 }
 
-// checkWall refuses an invalid new wall (rule W4).
+// checkWall refuses an invalid new wall.
+//
+// Rule W4: The sides of a new barrier must have nobody in common. The sides of a barrier cannot be changed. Only
+// somebody who may change barriers can take their own account off a side.
 func (d Decider) checkWall(info *event.WallInfo) error {
 	if err := rules.CheckTitle("information barrier", info.Name, rules.MaxNameCharacters); err != nil {
 		return refusal.AsRefusal(err).InField("name")
