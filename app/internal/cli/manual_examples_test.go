@@ -24,6 +24,8 @@ var (
 	placeholder = regexp.MustCompile(`^[A-Z]+(\.\w+)?$|…`)
 	// commandInText finds commands in a block that is no script: a line of usage, or advice in a message.
 	commandInText = regexp.MustCompile("(?m)^parley [a-z]+ .*|`parley [^`\n]+`")
+	// optionalOption matches an option in the brackets of a usage line.
+	optionalOption = regexp.MustCompile(`\[(--[^\]]+)\]`)
 	// launchers are the programs whose arguments contain another command.
 	launchers = []string{"docker", "env", "go", "kubectl", "runuser", "ssh", "sudo", "time", "watch", "xargs"}
 	// beforeOtherParley are the words after which parley is a user, a namespace, an image or a Go package.
@@ -45,7 +47,8 @@ func commandsIn(code manual.Code) ([]shownCommand, error) {
 	case code.Language == "sh":
 		return commandsInScript(code.Text, true)
 	case code.Inline && strings.Contains(code.Text, "parley "):
-		commands, err := commandsInScript(strings.ReplaceAll(code.Text, `\|`, "|"), false) // as a table escapes it
+		script := strings.ReplaceAll(code.Text, `\|`, "|") // as a table escapes it
+		commands, err := commandsInScript(optionalOption.ReplaceAllString(script, "$1"), false)
 		if !strings.HasPrefix(code.Text, "parley ") {
 			err = nil // it need not be a command
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/pem"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -134,7 +135,8 @@ func TestVerbsPage(t *testing.T) {
 			return nil
 		}
 		group := strings.TrimPrefix(c.Parent().CommandPath(), "parley ")
-		rows.add(literal(group), literal(c.Name()), strings.TrimPrefix(who, administrator+", "))
+		link := fmt.Sprintf("[%s](options.md#%s)", literal(c.Name()), manpage.Name(c))
+		rows.add(literal(group), link, strings.TrimPrefix(who, administrator+", "))
 		return nil
 	})
 	if err != nil {
