@@ -1,6 +1,7 @@
 package eml
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -14,7 +15,9 @@ import (
 	"net/textproto"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
 
 	"parley/compliance"
 	"parley/internal/storage/takeover"
@@ -173,7 +176,7 @@ func (c *connection) message(ctx context.Context, from string, to []string, m *m
 		}
 	}
 	c.failed = true
-	if err := c.envelope(from, to, m.size()); err != nil {
+	if err := c.envelope(from, to, m); err != nil {
 		return err
 	}
 	var w io.WriteCloser
@@ -191,8 +194,9 @@ func (c *connection) message(ctx context.Context, from string, to []string, m *m
 }
 
 // envelope names the sender and the recipients of the next message.
-func (c *connection) envelope(from string, to []string, size uint64) error {
-	if err := c.within(limitCommand, func() error { return c.mail(from, size) }); err != nil {
+func (c *connection) envelope(from string, to []string, m *message) error {
+	international := needsSMTPUTF8(from, to, m)
+	if err := c.within(limitCommand, func() error { return c.mail(from, m.size(), international) }); err != nil {
 		return err
 	}
 	for _, r := range to {
@@ -223,13 +227,25 @@ func (b blocks) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// needsSMTPUTF8 reports whether the envelope or the header of a message is not ASCII. Other messages must not declare
+// the extension, because a relay bounces them if the next server lacks it (RFC 6531 section 3.4).
+func needsSMTPUTF8(from string, to []string, m *message) bool {
+	isNotASCII := func(r rune) bool { return r > unicode.MaxASCII }
+	header, _, _ := bytes.Cut(m.data, []byte("\r\n\r\n"))
+	return strings.ContainsFunc(from+strings.Join(to, ""), isNotASCII) || bytes.ContainsFunc(header, isNotASCII)
+}
+
 // mail is Mail of package smtp, with the size of the message (RFC 1870 section 6).
-func (c *connection) mail(from string, size uint64) error {
+func (c *connection) mail(from string, size uint64, international bool) error {
 	line := "MAIL FROM:<" + from + ">"
-	for _, x := range [][2]string{{"8BITMIME", " BODY=8BITMIME"}, {"SMTPUTF8", " SMTPUTF8"}, {"SIZE", fmt.Sprintf(" SIZE=%d", size)}} {
-		if ok, _ := c.Extension(x[0]); ok {
-			line += x[1]
-		}
+	if offered, _ := c.Extension("8BITMIME"); offered {
+		line += " BODY=8BITMIME"
+	}
+	if offered, _ := c.Extension("SMTPUTF8"); offered && international {
+		line += " SMTPUTF8"
+	}
+	if offered, _ := c.Extension("SIZE"); offered {
+		line += fmt.Sprintf(" SIZE=%d", size)
 	}
 	id, err := c.Text.Cmd("%s", line)
 	if err != nil {

@@ -14,7 +14,7 @@ func (a *SMTP) ProbeServer(ctx context.Context, poolURI string) error {
 	c, err := a.connect(ctx)
 	if err == nil {
 		defer c.quit()
-		err = c.envelope(a.envelopeSender(poolURI), a.cfg.To, 0)
+		err = c.envelope(a.envelopeSender(poolURI), a.cfg.To, new(message))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot send to the mail server %s: %w", a.cfg.Server.Address, err)

@@ -2,6 +2,7 @@ package eml_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"parley/compliance"
@@ -49,6 +50,32 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		}
 		if mailerr.IsPostponed(err) != (c.answer[0] == '4') {
 			t.Errorf("%s, %s: postponed is %v", c.command, c.answer, mailerr.IsPostponed(err))
+		}
+	}
+}
+
+func TestOnlyInternationalMailDeclaresSMTPUTF8(t *testing.T) {
+	for _, c := range []struct {
+		to, subject, text string
+		declares          bool
+	}{
+		{"ann@mail.test", "a", "b", false},
+		{"ann@mail.test", "a", "Grüße", false},
+		{"jörg@mail.test", "a", "b", true},
+		{"ann@mail.test", "Grüße", "b", true},
+	} {
+		box := adaptertest.NewMailbox(t)
+		box.Before = func(command string, _ int) error {
+			if command == "EHLO" {
+				return errors.New("250-mailbox\r\n250 SMTPUTF8")
+			}
+			return nil
+		}
+		server := compliance.MailServer{Address: box.Addr, NoTLS: true}
+		mail := []byte("Subject: " + c.subject + "\r\n\r\n" + c.text + "\r\n")
+		err := eml.Send(t.Context(), server, "chat@mail.test", c.to, mail)
+		if got := strings.Join(box.Lines("MAIL"), ""); err != nil || strings.Contains(got, "SMTPUTF8") != c.declares {
+			t.Errorf("%+v: %q, %v", c, got, err)
 		}
 	}
 }
