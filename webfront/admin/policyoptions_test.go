@@ -46,6 +46,7 @@ func TestDoubtfulTermsAreNamed(t *testing.T) {
 		}
 	}
 	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"operators":true}`)
+	p.expectWarning("also matches", "!she'll", "PUT", promises, `{"terms":["shell","ill","!I'll"]}`)
 }
 
 func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {

@@ -115,6 +115,32 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
+func TestWarningsAboutEverydayWords(t *testing.T) {
+	for term, word := range map[string]string{
+		"shell": "she'll", "Ill": "I'll", "wed": "we'd", "U.S.": "us", "I.T": "it",
+		"she’ll": "", "US": "", "shell company": "", "!shell": "", "/shell/": "", "U.K.": "",
+	} {
+		got := WarningAboutEverydayWord(term, []string{term}, Options{})
+		if (got == "") != (word == "") || !strings.HasSuffix(got, word) {
+			t.Errorf("%q: got %q, want a warning of %q", term, got, word)
+		}
+		if word == "" {
+			continue
+		}
+		advised := []string{term, "!" + word}
+		lexicon, err := Compile(advised, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(lexicon.Find(word)) != 0 || len(lexicon.Find(term)) != 1 {
+			t.Errorf("the exception in %q does not help", advised)
+		}
+		if got := WarningAboutEverydayWord(term, advised, Options{}); got != "" {
+			t.Errorf("%q: got %q", advised, got)
+		}
+	}
+}
+
 func TestSharedOperandTriggersNoLine(t *testing.T) {
 	for _, form := range []string{"(buy OR sell) NEAR/5 NAME", "NAME NOT buy", "buy AND NAME"} {
 		lines := []string{strings.Replace(form, "NAME", "Oak", 1), strings.Replace(form, "NAME", "Elm", 1)}

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -95,8 +96,9 @@ func restoreQuotes(w http.ResponseWriter, list *termlist.List) {
 func warnOfDoubtfulLines(w http.ResponseWriter, info *event.ContentPolicyInfo) {
 	var doubtful []int
 	terms, lines := lexicon.Clean(info.Terms)
+	options := lexicon.OptionsOf(info)
 	for i, term := range terms {
-		doubt := lexicon.WarningAbout(term, lexicon.OptionsOf(info))
+		doubt := cmp.Or(lexicon.WarningAbout(term, options), lexicon.WarningAboutEverydayWord(term, terms, options))
 		if doubt == "" {
 			continue
 		}
