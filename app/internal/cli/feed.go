@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -131,6 +132,10 @@ func (a *app) feedSetCmd() *cobra.Command {
 				if name == "" {
 					return shell.Usagef("feed set: option %q is not NAME=VALUE", o)
 				}
+				if furtherOption.MatchString(value) {
+					a.Warn(fmt.Sprintf("the option %s gets the whole value %q; for several options, repeat --option",
+						name, value))
+				}
 				all[name] = value
 			}
 			c.Options = &all
@@ -139,6 +144,9 @@ func (a *app) feedSetCmd() *cobra.Command {
 	}
 	return cmd
 }
+
+// furtherOption matches where a second option seems to begin, as in dir=/a,files=true.
+var furtherOption = regexp.MustCompile(`[,;] ?[a-z_-]+=`)
 
 // encodingHelp is the help of --encoding, for all verbs that read a user's file.
 const encodingHelp = "`CODE PAGE` of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252 or cp850"
