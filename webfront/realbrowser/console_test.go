@@ -339,6 +339,7 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 	p.verb(t, "admin", "set", "olivia@contoso.test", "--roles-remove", all[len(all)-1])
 	b.visit("#/users")
 	b.find(`//*[@class="console"][not(.//nav)]//main[contains(., "You have no role here")]`)
+	b.find(`//main//button[.="Sign in as somebody else"]`)
 	p.verb(t, "admin", "set", "olivia@contoso.test", "--roles-add", "auditor")
 	b.call("POST", "/refresh", struct{}{}, nil)
 	b.find(`//main//table`)

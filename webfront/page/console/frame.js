@@ -123,17 +123,14 @@ export function run(pages, me, organisation) {
   let shown = new AbortController();
   const mine = pages.filter((p) => may(p.right) && !p.hidden);
   const start = mine.find((p) => p.isStart?.()) ?? mine[0];
-  const signOut = action(
-    icon("leave"),
-    async () => {
-      if (!(await confirmSignOut())) {
-        return;
-      }
-      await ask("DELETE", "/session").catch((e) => (e.status === 401 ? null : Promise.reject(e)));
-      running.abort("");
-    },
-    { class: "icon", "aria-label": "Sign out", title: "Sign out" },
-  );
+  const endSession = async () => {
+    if (!(await confirmSignOut())) {
+      return;
+    }
+    await ask("DELETE", "/session").catch((e) => (e.status === 401 ? null : Promise.reject(e)));
+    running.abort("");
+  };
+  const signOut = action(icon("leave"), endSession, { class: "icon", "aria-label": "Sign out", title: "Sign out" });
   const main = el("main", { tabindex: -1 });
   const opener = iconButton("menu", "Menu", () =>
     opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))),
@@ -207,8 +204,9 @@ export function run(pages, me, organisation) {
     }
     try {
       if (mine.length === 0) {
-        const hint = "The console is for people with a role. An administrator can give you one.";
-        view.append(heading("Console"), empty("shield", "You have no role here", hint));
+        const hint = `You are signed in as ${me.name}. The console needs a role, which an administrator can give you.`;
+        const switchAccount = action("Sign in as somebody else", endSession);
+        view.append(heading("Console"), empty("shield", "You have no role here", hint, switchAccount));
       } else if (!page || !may(page.right)) {
         view.append(
           heading(page?.title ?? "Not found"),
