@@ -55,6 +55,21 @@ func TestUnmanagedRooms(t *testing.T) {
 	}
 }
 
+func TestLossOfTheOnlyManagerIsWarnedOf(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	const room = `{"name":%q,"category":"General","privacy":%q,"managers":{"set":[%s]}}`
+	want[objects.Room](f, 201, "POST", "/rooms", fmt.Sprintf(room, "hers", "secret", `"alice"`))
+	want[objects.Room](f, 201, "POST", "/rooms", fmt.Sprintf(room, "public", "open", `"alice"`))
+	want[objects.Room](f, 201, "POST", "/rooms", fmt.Sprintf(room, "theirs", "closed", `"alice","bob"`))
+	const about, disable = "only manager", `{"enable_persistent_chat":false}`
+	f.expectWarning(about, "", "PATCH", "/users/alice", `{"display_name":"Alice L."}`)
+	f.expectWarning(about, ": 1.", "DELETE", "/users/alice?what_if=true", "")
+	f.expectWarning(about, ": 1.", "PATCH", "/users/alice", disable)
+	f.expectWarning(about, "", "PATCH", "/users/alice", `{"display_name":"Alice"}`)
+	f.expectWarning(about, ": 1.", "PATCH", "/users/bob", disable)
+}
+
 func TestWhy(t *testing.T) {
 	f := newFixture(t)
 	f.town()

@@ -302,13 +302,16 @@ func (f *roomFilter) match(s *chat.State, r chat.Room) bool {
 }
 
 // managed reports whether some user can manage a room. Its managers may have left, be disabled, or be shut out of its category.
-func managed(s *chat.State, room event.RoomID) bool {
+func managed(s *chat.State, room event.RoomID) bool { return HasManagerBesides(s, room, "") }
+
+// HasManagerBesides reports whether a user other than the given one can manage a room.
+func HasManagerBesides(s *chat.State, room event.RoomID, user event.Principal) bool {
 	for a := range s.Access(room) {
 		if a.Role&event.RoleManager == 0 {
 			continue
 		}
 		for u := range s.Directory().UsersIn(a.Principal) {
-			if s.Rights(room, u.URI).Manage {
+			if u.URI != user && s.Rights(room, u.URI).Manage {
 				return true
 			}
 		}

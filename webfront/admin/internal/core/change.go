@@ -129,6 +129,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	warnOfCoverage(w, res.Result.Lowered)
 	warnOfPurge(w, before, c)
 	warnOfUnreadFiles(w, before, c)
+	warnOfLastManager(w, before, req)
 	a.Confirmed(r.Context(), w, res.Offset)
 	return done(res)
 }
@@ -174,6 +175,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		warnOfDuplicates(w, s, req.Command)
 		warnOfPurge(w, s, req.Command)
 		warnOfUnreadFiles(w, s, req.Command)
+		warnOfLastManager(w, s, req)
 		if _, words := req.Command.(*chat.EraseTexts); !words || len(reqs) == 1 { // they go with their removal
 			out.NeedsApproval = append(out.NeedsApproval, d.Needs...)
 		}
