@@ -219,6 +219,7 @@ func (c *call) botMessage() (*Post, error) {
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
+	c.warnOfIgnoredChannel(got.Channel)
 	in := &Post{Text: got.Text, Alert: got.Alert, Story: got.Title != "", Title: got.Title, fromBot: true}
 	in.ReplyTo, in.ThreadOnly = got.ReplyTo, got.ThreadOnly
 	for _, f := range got.Files {

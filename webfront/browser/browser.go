@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -152,6 +153,8 @@ type Front struct {
 	memberCounts memberCounts
 	people       people.Index
 	drained      atomic.Bool // Drain has returned
+
+	ignoredChannels sync.Map // the accounts that warnOfIgnoredChannel has named
 
 	mu        panics.Mutex
 	reporters map[event.Principal]*reporter

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"log/slog"
 	"net/http"
 	"strings"
 
@@ -47,4 +48,20 @@ func (f *Front) serveWebhook(w http.ResponseWriter, r *http.Request) {
 		}
 		return c.postMessage(in)
 	}))
+}
+
+// warnOfIgnoredChannel tells the administrator if a program asks a webhook for another room than its own. It does so
+// once for each account. The program is not told, because it expects Slack's answer.
+func (c *call) warnOfIgnoredChannel(channel string) {
+	if channel == "" {
+		return
+	}
+	room, exists := c.front.cfg.Pool.State().Room(c.in.ForRoom)
+	if !exists || strings.EqualFold(strings.TrimPrefix(channel, "#"), room.Info.Name) {
+		return
+	}
+	if _, warned := c.front.ignoredChannels.LoadOrStore(c.in.User, true); !warned {
+		c.front.cfg.Logger.Warn("an incoming webhook ignores the field channel, and posts to its own room; "+
+			"create a webhook for each room", slog.String("user", string(c.in.User)))
+	}
 }

@@ -2,7 +2,10 @@ package browser
 
 import (
 	"fmt"
+	"log/slog"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -66,6 +69,36 @@ func TestWebhookAnswersAsSlack(t *testing.T) {
 		Access: []event.Access{{Principal: chat.Everyone, Role: event.RoleMember}}})
 	if answer := send("POST", webhook, `{"text":"a"}`, 404); !strings.HasPrefix(answer, "channel_not_found") {
 		t.Errorf("in a disabled room: %q", answer)
+	}
+}
+
+func TestIgnoredChannelIsLoggedOnce(t *testing.T) {
+	serverLog, err := os.Create(filepath.Join(t.TempDir(), "server.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer serverLog.Close()
+	h := newHouse(t, func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(serverLog, nil)) })
+	b := h.bot(t, "bob", "secret bob", "lobby")
+	for _, c := range []struct {
+		channel  string
+		warnings int
+	}{{"", 0}, {"#lobby", 0}, {"#builds", 1}, {"#alerts", 1}} {
+		body := strings.NewReader(fmt.Sprintf(`{"text":"a","channel":%q}`, c.channel))
+		r, err := http.NewRequestWithContext(t.Context(), "POST", h.server.URL+WebhookPrefix+"/"+b.token, body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp, err := h.server.Client().Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.expect(resp, 200)
+		resp.Body.Close()
+		logged, err := os.ReadFile(serverLog.Name())
+		if err != nil || strings.Count(string(logged), "ignores the field channel") != c.warnings {
+			t.Errorf("after %q the server log has %q, %v", c.channel, logged, err)
+		}
 	}
 }
 

@@ -34,8 +34,9 @@ type Request struct {
 // Notice is what a request says.
 type Notice struct {
 	Text     string
-	Composed bool // the text was made of a form of another system, which does not know the limits here
-	Fields        // the JSON fields beside the text. They are empty for a request to a webhook
+	Composed bool   // the text was made of a form of another system, which does not know the limits here
+	Channel  string // that a request to a webhook names. The notice goes to the webhook's room all the same
+	Fields          // the JSON fields beside the text. They are empty for a request to a webhook
 }
 
 // Read returns the notice in a request.
@@ -134,7 +135,9 @@ func (r Request) readJSON(text string, payload, declared bool, undecodable error
 	if !declared && n.Text == "" {
 		return Notice{}, false, nil
 	}
-	if !r.Webhook {
+	if r.Webhook {
+		n.Channel = word(object, "channel")
+	} else {
 		n.Fields = fieldsOf(source)
 	}
 	if n.hasReplacement() && undecodable != nil {
