@@ -147,6 +147,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !res.DryRun {
 		res.Unconfirmed = a.core.Confirmed(r.Context(), w, res.Offset)
+		res.Warnings = core.WarningsInTrailers(w)
 	}
 	return out.Object(res)
 }

@@ -4,6 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,6 +61,29 @@ func TestDataImport(t *testing.T) {
 		if p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", b); !strings.Contains(p.Detail, "damaged") {
 			t.Errorf("%s: %+v", name, p)
 		}
+	}
+}
+
+// The answer to a long import has begun before its warnings are known, and PowerShell cannot read trailers.
+func TestResultOfImportRepeatsTrailers(t *testing.T) {
+	f := newFirm(t, "ann")
+	f.group("Research", "ann")
+	file := strings.NewReader(f.do("GET", "/data/export?level=User", "").Body.String())
+	f.members("/groups/Research", "remove", "ann")
+	f.group("Banking", "ann")
+	f.must("POST", "/walls", `{"name":"deals","between":"Research","and":"Banking"}`)
+	r := httptest.NewRequestWithContext(t.Context(), "POST", admin.Prefix+"/data/import?overwrite=true", file)
+	r.Header.Set("Authorization", "Bearer "+token)
+	w := httptest.NewRecorder()
+	w.Header().Set("Content-Type", "application/x-ndjson") // as after a line of progress
+	f.api.ServeHTTP(w, r)
+	var result transfer.Result
+	if err := json.Unmarshal(w.Body.Bytes(), &result); err != nil {
+		t.Fatal(err, w.Body)
+	}
+	trailers := w.Header().Values(http.TrailerPrefix + admin.WarningHeader)
+	if len(trailers) == 0 || !slices.Equal(result.Warnings, trailers) {
+		t.Errorf("the trailers are %q, and the result is %s", trailers, w.Body)
 	}
 }
 

@@ -5400,6 +5400,11 @@ components:
         unconfirmed:
           description: nodes that have not applied it yet, and why
           type: string
+        warnings:
+          description: 'for people: repeats the trailers Parley-Warning'
+          items:
+            type: string
+          type: array
       type: object
     ResumePool:
       properties:

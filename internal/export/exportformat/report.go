@@ -24,6 +24,7 @@ type Result struct {
 
 	Coverage   []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 	Duplicates []string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
+	Warnings   []string `json:"warnings,omitempty" doc:"for people: repeats the trailers Parley-Warning"`
 
 	ConvertedFrom string              `json:"converted_from,omitempty" doc:"the other product; absent for an export"`
 	Contents      *wordcheck.Contents `json:"contents,omitempty" doc:"of all rooms; absent: they were not compared"`

@@ -82,3 +82,8 @@ func AddLateWarnings(w http.ResponseWriter, texts []string) {
 		w.Header().Add(name, text)
 	}
 }
+
+// WarningsInTrailers returns the warnings that AddLateWarnings has added after the answer began.
+func WarningsInTrailers(w http.ResponseWriter) []string {
+	return w.Header().Values(http.TrailerPrefix + adminapi.WarningHeader)
+}

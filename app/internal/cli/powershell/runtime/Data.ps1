@@ -102,7 +102,7 @@ function Send-Import([string] $Path, [hashtable] $Query, [IO.Stream] $Content) {
     if ($result.pass -or $null -eq $result.rows) {
         throw (New-Failure NoAnswer 'The import ended without a result. Repeat it to complete it.')
     }
-    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused) {
+    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused + $result.warnings) {
         if ($warning) { Write-Warning $warning }
     }
     Write-Unconfirmed $result.unconfirmed
