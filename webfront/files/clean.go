@@ -149,15 +149,21 @@ func (s *Service) settledRevision(ctx context.Context) (event.Offset, error) {
 	return revision, s.cfg.Settled(ctx)
 }
 
-// removable returns the files for one round of removals.
+// removable returns the files for one round of removals. A file that has lost its last message is due by the time of
+// the audit log too, so that a slow clock does not delay an erasure.
 func (s *Service) removable(ctx context.Context, now event.Time) ([]files.File, error) {
 	_, since, paused := s.pausedSince()
+	latest := now
+	if s.cfg.LogTime != nil {
+		latest = max(now, s.cfg.LogTime())
+	}
 	for limit := chat.MaxFilesRemoved; ; limit *= 8 {
-		due, err := s.cfg.Index.DueUnlessHeld(now, limit, s.cfg.Keeps)
+		due, err := s.cfg.Index.DueUnlessHeld(latest, limit, s.cfg.Keeps)
 		if err != nil {
 			return nil, err
 		}
 		isAll := len(due) < limit
+		due = slices.DeleteFunc(due, func(f files.File) bool { return !f.Dropped && !f.DueAt(now) })
 		if paused {
 			due = slices.DeleteFunc(due, func(f files.File) bool { return f.NeverPosted() || f.Due < since })
 		}

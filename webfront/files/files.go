@@ -82,6 +82,8 @@ type Config struct {
 	Logger  *slog.Logger
 	// Now is the clock by which files become due for removal; nil: the machine's.
 	Now func() time.Time
+	// LogTime returns the time of the newest event, which is ahead of Now if that clock is slow; nil: it never is.
+	LogTime func() event.Time
 }
 
 // Service is the file service of a node.

@@ -44,3 +44,29 @@ func TestRemovalHasEveryTextOrIsOutdated(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowClockDoesNotDelayAnErasure(t *testing.T) {
+	const erased, unposted = "00000000-0000-4000-8000-0000000000f1", "00000000-0000-4000-8000-0000000000f2"
+	p := newPool(t, nil)
+	add := func(e event.Event) event.Offset {
+		offset := p.log.Add(event.Draft{Meta: event.Meta{Room: room}, Event: e})
+		projectionstest.Wait(t, p.run, offset)
+		return offset
+	}
+	for _, id := range []event.FileID{erased, unposted} {
+		add(&event.FileUploaded{File: id, Size: 5, SHA256: make([]byte, sha256.Size), Extension: "txt"})
+	}
+	link := event.Link{Kind: event.LinkFile, URI: chat.FileURI("contoso.test", room, erased, "txt")}
+	posted := add(&event.Posted{MessageID: 1, Links: []event.Link{link}})
+	add(&event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1, Offset: posted}}})
+
+	service := p.nodes["n1"]
+	service.cfg.LogTime = func() event.Time { return p.log.Now() + event.Time(48*time.Hour) }
+	due, err := service.Due(t.Context(), time.Unix(0, int64(p.log.Now())).Add(-time.Hour))
+	if err != nil || len(due) != 1 {
+		t.Fatalf("got %v and %v", due, err)
+	}
+	if got := due[0].(*chat.RemoveFiles).Files; len(got) != 1 || got[0].File != erased {
+		t.Errorf("due: %v, want only the file of the erased message", got)
+	}
+}

@@ -166,6 +166,7 @@ func (n *Node) openFiles() error {
 	n.destinations.IsCluster = func() bool { return len(n.raft.Status()) > 1 }
 	c.Destinations = n.destinations
 	c.PausedSince = n.pausedSince
+	c.LogTime = func() event.Time { return n.views.State().At() }
 	c.InReview = n.views.IsUploadInReview
 	c.Now = func() time.Time { return n.timing.clock().UTC() }
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
