@@ -149,6 +149,7 @@ type peopleTable struct {
 
 	unclearCells int // of the stateColumns
 	firstUnclear string
+	absentState  string // the unclear cell of the present row that says that its person is away
 }
 
 // peopleColumns are those of a table without distinguished names that ReadPeople looks at.
@@ -179,6 +180,10 @@ func newPeopleTable(line string) *peopleTable {
 		return nil
 	}
 	t.unclearState = func(line uint32, column, value string) {
+		if absence.MatchString(value) {
+			t.absentState = value
+			return
+		}
 		if t.unclearCells++; t.unclearCells == 1 {
 			t.firstUnclear = fmt.Sprintf("line %d: %.40q in the column %.40q is not understood", line, value, column)
 		}
@@ -192,6 +197,7 @@ func (t *peopleTable) read(line *Line) error {
 	if err != nil {
 		return err
 	}
+	t.absentState = ""
 	row, skip, err := t.importRow(cells, uint32(line.Number))
 	switch {
 	case err != nil:
@@ -201,6 +207,9 @@ func (t *peopleTable) read(line *Line) error {
 		return nil
 	case row.Remove || row.Has&bulk.HasEnabled != 0 && !row.Enabled:
 		line.Skipped = "the list marks this person as disabled"
+	case t.absentState != "":
+		line.Skipped = fmt.Sprintf("the list gives this person the state %.40q; to invite them, write active",
+			t.absentState)
 	case skip == NoAddress:
 		return errors.New("the row has no mail address")
 	default:

@@ -231,6 +231,19 @@ func TestUnclearStatesAreWarnedOf(t *testing.T) {
 	}
 }
 
+func TestAbsentPeopleAreSkipped(t *testing.T) {
+	for _, state := range []string{"On leave", "Parental Leave", "Left in May", "Ex-employee", "Elternzeit"} {
+		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state + "\nAnn Lee,ann@x.test,External")
+		absent, present := list.Lines[0], list.Lines[1]
+		if !strings.Contains(absent.Skipped, state) || present.Skipped != "" {
+			t.Errorf("%s: %+v", state, list.Lines)
+		}
+		if len(list.Warnings) != 1 || !strings.Contains(list.Warnings[0], `"External"`) {
+			t.Errorf("%s: the warnings are %q", state, list.Warnings)
+		}
+	}
+}
+
 func FuzzReadPeople(f *testing.F) {
 	for _, list := range pastedLists {
 		f.Add(list[0])

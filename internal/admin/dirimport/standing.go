@@ -4,6 +4,7 @@ package dirimport
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,11 @@ var (
 		inaktiv deaktiviert gesperrt ausgeschieden`)
 	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
 )
+
+// absence matches a state that is not known, but has a word for somebody who is away or gone, as "On leave" has.
+var absence = regexp.MustCompile(`(?i)\b(leave|leaver|leaving|left|former|ex|inactive|not active|absent|sabbatical|` +
+	`furloughed|suspended|disabled|terminated|dismissed|resigned|retired|deceased|` +
+	`beurlaubt|freigestellt|elternzeit|mutterschutz|ruhend|ehemalig|gekündigt|ausgetreten|ausgeschieden)\b`)
 
 // status reads the state of an account.
 func status(row *chat.ImportRow, value string) error {
