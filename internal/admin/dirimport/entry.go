@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"parley/internal/base/ldapconn"
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/userinput"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -211,6 +212,9 @@ func (in *reading) person(row chat.ImportRow, e *entry) (chat.ImportRow, string,
 	var err error
 	if row.Address, err = in.chooseAddress(&row, addresses); err != nil {
 		return row, "", err
+	}
+	if sipaddr.Rest(row.Address) != "" {
+		in.note(e.line, noteCutAddress, row.Address)
 	}
 	on, known, err := e.enabled(in.o.now())
 	if known {

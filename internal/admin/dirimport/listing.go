@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/base/ldapconn"
+	"parley/internal/text/sipaddr"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
@@ -25,6 +26,7 @@ type Object struct {
 	In      *Object // its unit; nil: the top
 	Changed event.Time
 	Fault   string // what is wrong with the entry
+	Doubt   string // what may be a mistake in an entry that counts all the same
 
 	Email, Description string
 
@@ -228,6 +230,9 @@ func (l *Listing) account(o *Object, e *entry) {
 	}
 	if err != nil {
 		o.Fault = valid(err.Error(), plan.MaxNameBytes) + "; the account counts as disabled"
+	}
+	if sipaddr.Rest(o.Address) != "" {
+		o.Doubt = noteCutAddress
 	}
 	if key, ok := e.primaryGroup(); ok {
 		l.primary[key] = append(l.primary[key], o)

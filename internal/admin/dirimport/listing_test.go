@@ -191,6 +191,21 @@ func TestFileNamesWhatItCannotTell(t *testing.T) {
 	}
 }
 
+// Earlier releases made the account too, so it is not refused.
+func TestCutAddressIsNoted(t *testing.T) {
+	for address, isCut := range map[string]bool{
+		"ann@x.test;bo@x.test": true, "ann@x.test;Sales": true, "sip:ann@x.test;transport=tls": false,
+	} {
+		ldif := record("cn=ann,dc=x", "person", "mail: "+address)
+		if got := read(t, FormatLDIF, ldif, Options{}); strings.Contains(got, noteCutAddress) != isCut {
+			t.Errorf("%s: the file gives %s", address, got)
+		}
+		if got := listingOf(t, ldif, Options{}).Accounts[0]; got.Off || (got.Doubt == noteCutAddress) != isCut {
+			t.Errorf("%s: the listing has %+v", address, got)
+		}
+	}
+}
+
 func TestPrimaryGroupThatIsNoNumber(t *testing.T) {
 	ldif := record("uid=a,dc=x", "posixAccount", "mail: a@x.test", "gidNumber: 5E+03") +
 		record("cn=g,dc=x", "posixGroup", "gidNumber: 5,000")

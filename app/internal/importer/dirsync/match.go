@@ -232,8 +232,8 @@ func (c *comparison) matchAccounts() {
 		if w.address == "" {
 			return
 		}
-		if o.Fault != "" {
-			c.setAside(o, "%s", o.Fault)
+		if problem := cmp.Or(o.Fault, o.Doubt); problem != "" {
+			c.setAside(o, "%s", problem)
 		}
 		if it != nil {
 			c.take(it, o)
