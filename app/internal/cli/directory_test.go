@@ -64,6 +64,11 @@ func TestDirectory(t *testing.T) {
 	run(0, "sip:ann@contoso.test is created", "directory", "sync", "corp", "--what-if")
 	run(0, "2 accounts, 1 groups and 0 units: 3 created", "directory", "sync", "corp")
 	run(0, "no changes", "directory", "sync", "Corp")
+	// The name of an entry in another domain does not mean its namesake.
+	run(0, "Desk", "group", "get", "CN=Desk,DC=Contoso,DC=test")
+	run(1, "there is no group", "group", "get", "CN=Desk,DC=fabrikam,DC=com")
+	run(1, "in another domain", "category", "new", "Far", "--allowed-members-add", "CN=Desk,DC=fabrikam,DC=com")
+	run(1, "in another domain", "group", "new", "Far", "--members-add", "CN=ann,DC=fabrikam,DC=com")
 	server.Change(func(c *ldaptest.Content) { c.Entry("Desk").Join(&ldaptest.Entry{DN: "CN=far,DC=other"}) })
 	run(0, "members of groups: 3 read, 2 imported, 1 skipped\n  1 skipped: not below the base, such as CN=far,DC=other",
 		"directory", "sync", "corp")
@@ -74,6 +79,8 @@ func TestDirectory(t *testing.T) {
 			c.Entry("ben").Set("msRTCSIP-PrimaryUserAddress", ben)
 		})
 	}
+	setAddresses("sip:ann@contoso.test;lee@contoso.test", "sip:ben@contoso.test")
+	run(0, "the account has only the first part", "directory", "sync", "corp", "--what-if")
 	setAddresses("at work", "at home")
 	run(1, "2 of 2 people are skipped", "directory", "sync", "corp")
 	run(1, "members of groups: 3 read", "directory", "sync", "corp", "--what-if")

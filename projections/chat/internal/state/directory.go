@@ -99,6 +99,9 @@ func (s *State) ResolvePrincipal(text string) (event.Principal, error) {
 	if f != nil {
 		return "", unknown(f)
 	}
+	if err := s.checkDomain(text, p); err != nil {
+		return "", err
+	}
 	return p, nil
 }
 
@@ -109,6 +112,9 @@ func (s *State) ResolveUnit(text string) (event.UnitID, error) {
 	if f != nil {
 		return "", unknown(f)
 	}
+	if err := s.checkDomain(text, event.UnitPrincipal(id)); err != nil {
+		return "", err
+	}
 	return id, nil
 }
 
@@ -118,6 +124,9 @@ func (s *State) ResolveEntry(typ, text string) (name string, in event.UnitID, pl
 	name, in, placed, f := plan.Entry(s.Dir, typ, text)
 	if f != nil {
 		return "", "", false, unknown(f)
+	}
+	if err := s.checkDomain(text, event.UnitPrincipal(in)); err != nil {
+		return "", "", false, err
 	}
 	return name, in, placed, nil
 }
