@@ -22,7 +22,8 @@ func RefuseStale(user event.Principal, what string) error {
 // checkFreshness refuses effects that need a fresh sign-in, if the caller's is stale. An approval has the effects of
 // the change that it carries out.
 //
-// Rule I8: In a browser, [sensitive changes](sign-in.md#console-sessions) need a sign-in from the last 5 minutes.
+// Rule I8: In a browser, [sensitive changes](../administer/second-factor.md#console-sessions-and-fresh-sign-ins) need a
+// sign-in from the last 5 minutes.
 func checkFreshness(caller *Origin, effects []effect.Effect) error {
 	for _, e := range effects {
 		if caller.Stale && e.NeedsFreshSignIn() {

@@ -13,8 +13,9 @@ import (
 // withSecond adds its effects to a decision, and refuses one that needs a second administrator. Where approvals are
 // off, it warns administrators of less coverage. What the pool does by itself needs no approval.
 //
-// Rule A2: If [four-eyes approval](../compliance/four-eyes.md) is on, [sensitive changes](approvals.md) need a reason,
-// and a second person must approve exactly that request. The request can [lapse](approvals.md#when-a-request-lapses).
+// Rule A2: If [four-eyes approval](../compliance/four-eyes.md) is on, [sensitive changes](../compliance/four-eyes.md)
+// need a reason, and a second person must approve exactly that request. The request can
+// [lapse](../compliance/four-eyes.md#when-a-request-lapses).
 func (d decider) withSecond(out Decision) (Decision, error) {
 	approvals := d.State.ApprovalRuleTable.Len() > 0
 	if d.IsPool() || !approvals && !d.Trusted && !d.Stale {

@@ -246,8 +246,8 @@ func (p *Plan) Effect() Effect {
 
 // entryFree refuses a relative name that another account or group in the unit has.
 //
-// Rule D2: These must be unique: addresses, [ids of accounts](users.md) and other GUIDs, names of groups in the pool,
-// names of units within their parent, and relative names of accounts and groups within their unit.
+// Rule D2: These must be unique: addresses, [ids of accounts](../administer/users.md) and other GUIDs, names of groups
+// in the pool, names of units within their parent, and relative names of accounts and groups within their unit.
 func (p *Plan) entryFree(who event.Principal, unit event.UnitID, name string) *Fault {
 	if has := p.EntryByName(unit, name); name != "" && has != "" && has != who {
 		return Refuse(Conflict, "D2", has, "%s already has the name %q in that unit", has, name)

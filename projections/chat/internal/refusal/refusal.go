@@ -188,7 +188,7 @@ var generalRules = map[Code]string{
 //
 // Rule "Errors without a rule": `unavailable`: try again. `too_fast`: the user has exceeded a [rate
 // limit](limits.md#rates). `unsupported`: the command is unknown. `not_archived`: an [archive is too far
-// behind](feeds.md#blocking-posts-when-an-archive-falls-behind). `internal`: the server has a defect.
+// behind](../compliance/archiving.md#block-posts-while-the-archive-is-behind). `internal`: the server has a defect.
 func Complete(r *Refusal, by event.Principal) {
 	rule, broken := generalRules[r.Code]
 	if !broken {

@@ -95,7 +95,7 @@ func (a *Approval) MayDecline(has roles.Set) bool {
 // administrator may be able to act as that one, so they count as the same.
 //
 // Rule A3: The approver must be a different person than the requester, and the request [must not name the
-// approver](approvals.md#who-can-approve).
+// approver](../compliance/four-eyes.md#who-can-approve).
 func (s *State) AnotherPerson(first event.Principal, at event.Time, second event.Principal, now event.Time) bool {
 	first, _ = s.Author(first, at)
 	one, other := s.PeopleBehind(first, now), s.PeopleBehind(second, now)

@@ -104,7 +104,7 @@ func (e *Enrolment) Devices() int {
 
 // CheckPause refuses during the pause after a wrong code. The pause doubles with each further one.
 //
-// Rule I5: Repeated [wrong codes](sign-in.md#wrong-and-reused-codes) cause a delay.
+// Rule I5: Repeated [wrong codes](../administer/second-factor.md#wrong-and-reused-codes) cause a delay.
 func (e *Enrolment) CheckPause(now event.Time) error {
 	if e.wrong < freeWrongCodes {
 		return nil

@@ -16,9 +16,10 @@ const RuleLastAdministrator = "A5"
 // KeepsAnAdministrator refuses a decision after which nobody can use the role administrator. It compares the states
 // before and after, so the command does not matter.
 //
-// Rule A5: An administrator's command or a [groups claim](single-sign-on.md#groups) cannot lock out the last
-// administrator. At least one administrator must keep an enabled account, a valid token, or a credential in the
-// configuration file. A directory sync can still disable a leaver.
+// Rule A5: An administrator's command or a [groups
+// claim](../administer/single-sign-on.md#take-groups-from-the-provider) cannot lock out the last administrator. At
+// least one administrator must keep an enabled account, a valid token, or a credential in the configuration file. A
+// directory sync can still disable a leaver.
 func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
 	if !d.Trusted || d.IsPool() || !slices.ContainsFunc(events, mayEndAdministrator) {
 		return nil

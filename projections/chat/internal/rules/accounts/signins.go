@@ -105,8 +105,8 @@ func (c *SignIn) check() error {
 
 // SignIn decides a sign-in whose credentials the caller has checked.
 //
-// Rule I2: An account is [bound to one person](single-sign-on.md#identity) at the single sign-on provider, and that
-// person to one account.
+// Rule I2: An account is [bound to one person](../administer/single-sign-on.md#follow-changes-of-name) at the single
+// sign-on provider, and that person to one account.
 func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	if err := c.check(); err != nil {
 		return rules.Decision{}, err

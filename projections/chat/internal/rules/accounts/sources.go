@@ -105,8 +105,8 @@ func (d Decider) RemoveDirectory(c *RemoveDirectory) (rules.Decision, error) {
 
 // SyncDirectory decides one step of a directory sync.
 //
-// Rule D9: A step of a [directory sync](directory.md) is refused if, since that sync began, the directory's settings
-// were changed or another sync has changed something.
+// Rule D9: A step of a [directory sync](../administer/ldap.md) is refused if, since that sync began, the directory's
+// settings were changed or another sync has changed something.
 func (d Decider) SyncDirectory(c *SyncDirectory) (rules.Decision, error) {
 	switch x := d.State.SourceTable.Get(c.Directory); {
 	case x == nil:

@@ -64,7 +64,7 @@ func IsEmoji(text string) bool { return oneEmoji.MatchString(text) }
 // Source: ours; Unicode Technical Standard 51.
 //
 // Rule "Reactions": Only the user who reacted can undo a reaction. A reaction stays when its message is edited. When
-// the message is gone, [the emoji is erased](retention.md#removals).
+// the message is gone, [the emoji is erased](../compliance/erasing.md).
 func (d Decider) React(c *React) (rules.Decision, error) {
 	if _, err := d.annotating("react", RuleReact, c.Room, &c.To); err != nil {
 		return rules.Decision{}, err
@@ -86,8 +86,8 @@ func (d Decider) React(c *React) (rules.Decision, error) {
 // annotating checks what reactions and pins have in common: the caller is in the room, and the message is there to be seen.
 //
 // Rule "Refused reactions and pins": Reactions and pins are refused if the room is disabled or has its history turned
-// off, or if a lagging archive feed [blocks posts](feeds.md#blocking-posts-when-an-archive-falls-behind). They are also
-// refused for a message that is withdrawn, removed or replaced.
+// off, or if a lagging archive feed [blocks posts](../compliance/archiving.md#block-posts-while-the-archive-is-behind).
+// They are also refused for a message that is withdrawn, removed or replaced.
 func (d Decider) annotating(what, rule string, room event.RoomID, to *Target) (state.Rights, error) {
 	r, rights, err := d.Admit(what, room)
 	if err != nil {

@@ -81,7 +81,8 @@ func (d Decider) byBothTimes(room event.RoomID, check func(now event.Time) error
 // mayErase refuses to remove listed messages too early. Without facts they count as posted now.
 //
 // Rule H2: Nothing is erased before its [minimum retention](../compliance/retention.md) has ended, even if the period
-// was lowered or the room was moved. Messages can still be [hidden](retention.md#hidden-messages).
+// was lowered or the room was moved. Messages can still be
+// [hidden](../compliance/erasing.md#hide-a-message-that-you-must-keep).
 func (d Decider) mayErase(c *RemoveMessages) error {
 	return d.byBothTimes(c.Room, func(now event.Time) error { return d.mayEraseAt(c, now) })
 }
