@@ -1,7 +1,6 @@
 // Package external delivers the events of a compliance feed to a program that the operator provides, so that an archive
-// can be added without writing Go. The protocol is JSON Lines in both directions;
-// docs/spec/feed-interfaces.md describes it
-// for authors of such programs:
+// can be added without writing Go. The protocol is JSON Lines in both directions; docs/spec/feed-interfaces.md
+// describes it for authors of such programs:
 //
 //	to stdin    {"cut":{"feed":"f","first":1,"last":9,"name":"f-…"}}
 //	            one line for each event, as the adapter jsonl writes them

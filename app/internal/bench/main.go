@@ -169,7 +169,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). "+
 		"The first is that of the day; each other one is played for a tenth of it. "+
-		"A multiple other than 10 is skipped if the pool kept up with a higher one, or fell behind at a lower one", o.setRates)
+		"A multiple other than 10 is skipped if the pool kept up with a higher one, "+
+		"or fell behind at a lower one", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
 	fs.BoolVar(&o.oneNode, "one-node", false,
 		"company: run one real node with a quarter of the clients; stand-ins forward the commands of the other people")

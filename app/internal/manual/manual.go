@@ -67,32 +67,44 @@ type Match struct {
 
 // Find returns what a person may mean by PAGE or PAGE#ANCHOR. PAGE is a name or a file, such as "operate/backup" or
 // "docs/operate/backup.md", or the end of a name, such as "backup". Names of earlier releases lead to their subject.
-func Find(pointer string) (found []Match) {
+func Find(pointer string) []Match {
 	wanted := parsePlace(pointer)
-	for _, name := range fullNames(nameOf(wanted.page)) {
-		page, anchor := locate(place{name, wanted.anchor})
-		if match := (Match{page, anchor}); !slices.Contains(found, match) {
+	name := nameOf(wanted.page)
+	if page, anchor := locate(place{name, wanted.anchor}); page != nil {
+		return []Match{{page, anchor}}
+	}
+	present := locateAll(namesEndingWith(name), wanted.anchor)
+	earlier := locateAll(earlierNamesEndingWith(name), wanted.anchor)
+	if len(present) == 0 || !slices.ContainsFunc(present, Match.exists) && slices.ContainsFunc(earlier, Match.exists) {
+		return earlier
+	}
+	return present
+}
+
+func (m Match) exists() bool {
+	_, ok := m.Page.Markdown(m.Anchor)
+	return ok
+}
+
+func namesEndingWith(last string) (names []string) {
+	for _, page := range pages() {
+		if path.Base(page.Name) == last {
+			names = append(names, page.Name)
+		}
+	}
+	return names
+}
+
+// locateAll returns the different places to which a section leads under these names.
+func locateAll(names []string, anchor string) (found []Match) {
+	for _, name := range names {
+		var match Match
+		match.Page, match.Anchor = locate(place{name, anchor})
+		if !slices.Contains(found, match) {
 			found = append(found, match)
 		}
 	}
 	return found
-}
-
-// fullNames returns the names of pages that a name, or the end of a name, stands for. Present names come before
-// earlier ones.
-func fullNames(name string) (names []string) {
-	if page, _ := locate(place{page: name}); page != nil {
-		return []string{name}
-	}
-	for _, page := range pages() {
-		if path.Base(page.Name) == name {
-			names = append(names, page.Name)
-		}
-	}
-	if len(names) > 0 {
-		return names
-	}
-	return earlierNamesEndingWith(name)
 }
 
 // Title returns the first heading of the page.

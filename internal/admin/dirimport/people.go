@@ -180,7 +180,7 @@ func newPeopleTable(line string) *peopleTable {
 		return nil
 	}
 	t.unclearState = func(line uint32, column, value string) {
-		if absence.MatchString(value) {
+		if absence.MatchString(plainName(value)) {
 			t.absentState = value
 			return
 		}

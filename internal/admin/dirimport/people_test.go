@@ -232,7 +232,14 @@ func TestUnclearStatesAreWarnedOf(t *testing.T) {
 }
 
 func TestAbsentPeopleAreSkipped(t *testing.T) {
-	for _, state := range []string{"On leave", "Parental Leave", "Left in May", "Ex-employee", "Elternzeit"} {
+	for _, state := range []string{"Not suspended", "Back from leave", "Leaving in June", "Part-time"} {
+		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state)
+		if list.Lines[0].Skipped != "" || len(list.Warnings) != 1 {
+			t.Errorf("%s: %+v", state, list)
+		}
+	}
+	for _, state := range []string{"On leave", "ON_LEAVE", "OnLeave", "Parental Leave", "Left in May", "Ex-employee",
+		"Elternzeit", "Ehemalige"} {
 		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state + "\nAnn Lee,ann@x.test,External")
 		absent, present := list.Lines[0], list.Lines[1]
 		if !strings.Contains(absent.Skipped, state) || present.Skipped != "" {

@@ -24,10 +24,12 @@ var (
 	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
 )
 
-// absence matches a state that is not known, but has a word for somebody who is away or gone, as "On leave" has.
-var absence = regexp.MustCompile(`(?i)\b(leave|leaver|leaving|left|former|ex|inactive|not active|absent|sabbatical|` +
-	`furloughed|suspended|disabled|terminated|dismissed|resigned|retired|deceased|` +
-	`beurlaubt|freigestellt|elternzeit|mutterschutz|ruhend|ehemalig|gekündigt|ausgetreten|ausgeschieden)\b`)
+// absence matches an unknown state, in the form of plainName, that begins by saying that somebody is away or gone.
+// "On leave" does, and "Back from leave" does not.
+var absence = regexp.MustCompile(`^(on)?((parental|maternity|paternity|sick|unpaid|garden|gardening)?leave|` +
+	`sabbatical|furlough)|^(left|former|exemployee|exstaff|inactive|notactive|absent|suspended|disabled|terminated|` +
+	`dismissed|resigned|retired|deceased|beurlaubt|freigestellt|(in)?elternzeit|(im)?mutterschutz|ruhend|ehemalig|` +
+	`ausgetreten|ausgeschieden)`)
 
 // status reads the state of an account.
 func status(row *chat.ImportRow, value string) error {

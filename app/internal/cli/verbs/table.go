@@ -565,7 +565,8 @@ func policies() []Verb {
 		drops: "Remove a configuration (limits such as the size of messages); removing the global one resets it to the defaults", question: "Remove configuration %s?",
 		long: map[string]string{"new": scopeHelp + ".", "set": scopeHelp + ".\nOnly the most specific configuration counts: the pool's, otherwise the site's, otherwise the global one.\nValues from different configurations are not mixed."},
 		fields: []Option{
-			{Name: "default-chat-history", Kind: Number, Value: "N", Min: 1, Max: 500, Default: "30", Help: "number of messages that a client gets when it joins a room"},
+			{Name: "default-chat-history", Kind: Number, Value: "N", Min: 1, Max: 500, Default: "30",
+				Help: "number of earlier messages that a client gets if it does not ask for a number"},
 			{Name: "max-file-size-kb", Kind: Number, Value: "N", Max: 1<<32 - 1, Default: "20000", Help: "maximum size of a file, in kilobytes"},
 			{Name: "participant-update-limit", Kind: Number, Value: "N", Max: 1_000_000, Default: "75", Help: "number of users in a room above which clients do not get the list of participants"},
 			{Name: "room-management-url", Value: "URL", Help: "address of your own web page for managing rooms", Default: "the pool's pages"},

@@ -1,6 +1,5 @@
-// Package slack reads an export of Slack for `parley data convert` (docs/administer/migrate-from-slack.md).
-// It asks no server,
-// and unpacks nothing.
+// Package slack reads an export of Slack for `parley data convert` (docs/administer/migrate-from-slack.md). It asks no
+// server, and unpacks nothing.
 //
 // Memory grows with the people, the conversations, the names of the export's files and the recorded edits of one conversation, not
 // with the messages.

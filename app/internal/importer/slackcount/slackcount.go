@@ -1,7 +1,6 @@
 // Package slackcount finds the words, code and files of the messages in a Slack export, for the proof of the move
-// (docs/administer/migrate-from-slack.md). It shares no code with the converter, so the two can disagree.
-// It walks the JSON
-// without a schema, and so also sees words in fields that nobody knows yet.
+// (docs/administer/migrate-from-slack.md). It shares no code with the converter, so the two can disagree. It walks the
+// JSON without a schema, and so also sees words in fields that nobody knows yet.
 //
 // Memory grows with the names of the export's files, and not with its messages.
 package slackcount

@@ -25,8 +25,9 @@ func (s *State) checkDomain(name string, found event.Principal) error {
 			}
 		}
 	}
-	const text = "%q does not exist, because it is in another domain; if you mean %q, write that"
-	return unknown(plan.Refuse(plan.NotFound, "D3", "", text, name, s.DistinguishedName(found)))
+	// SIP users get this text too, also across information barriers, so it must not contain the namesake's name.
+	const text = "%q does not exist; if you mean an entry in another domain, correct the DC= parts"
+	return unknown(plan.Refuse(plan.NotFound, "D3", "", text, name))
 }
 
 // domainOf returns the domain that the DC components of a distinguished name spell, and "" for other texts.

@@ -39,8 +39,8 @@ type OpenDirect struct {
 //
 // Rule "Beginning a conversation": Beginning a conversation needs no right to create rooms. Only an [information
 // barrier](../compliance/information-barriers.md) prevents conversations between people whom the category admits. The
-// same people continue their existing conversation, even after address changes. A new owner of an address gets a
-// different conversation.
+// same people continue their existing conversation, even after address changes, unless its category no longer allows
+// it. A new owner of an address gets a different conversation.
 func (d Decider) OpenDirect(c *OpenDirect) (rules.Decision, error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err

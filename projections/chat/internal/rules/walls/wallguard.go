@@ -176,11 +176,11 @@ func (g *guard) recall(w *state.Wall, past []event.Claim) {
 	}
 }
 
-// bring checks the new roles of a room. An added group may contain people who are on both sides, or who already had a
-// role in the room. The barrier still keeps these people out.
+// bring checks the new roles of a room.
 //
 // Rule W3: A change of a room, or an import of messages, is refused if it adds somebody whom a barrier keeps out. A
-// change of a room is also refused if it adds people of both sides.
+// change of a room is also refused if it adds people of both sides. An added group may contain people who are on both
+// sides, or who already had a role in the room. The barrier still keeps these people out.
 func (g *guard) bring(id event.RoomID, access []event.Access) error {
 	old, r := g.State.RoomTable.Get(id), g.next.RoomTable.Get(id)
 	var came barriers.Sides
