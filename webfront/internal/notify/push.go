@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdh"
 	"crypto/hkdf"
@@ -153,7 +154,10 @@ func (p *Pusher) deliver(ctx context.Context, m *push) error {
 	return nil
 }
 
-// refusal describes a push service's answer with the reason in its body, but without the address of the device.
+// reasonHeaders are where Microsoft's push service (WNS) gives its reason. Its answers have no body.
+var reasonHeaders = []string{"X-WNS-Error-Description", "X-WNS-Status"}
+
+// refusal describes a push service's answer with its reason, but without the address of the device.
 func refusal(resp *http.Response) error {
 	endpoint := resp.Request.URL
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxReason))
@@ -161,10 +165,13 @@ func refusal(resp *http.Response) error {
 		return fmt.Errorf("%s answers %s: %w", endpoint.Host, resp.Status, err)
 	}
 	reason := strings.Join(strings.Fields(string(body)), " ")
+	for _, name := range reasonHeaders {
+		reason = cmp.Or(reason, resp.Header.Get(name))
+	}
 	if device := endpoint.RequestURI(); device != "/" {
 		reason = strings.ReplaceAll(reason, device, "/...")
 	}
-	return fmt.Errorf("%s answers %s: %q", endpoint.Host, resp.Status, reason)
+	return fmt.Errorf("%s answers %s: %.*q", endpoint.Host, resp.Status, maxReason, reason)
 }
 
 // dropAfter drops the subscription that a push could not use. After a report, the event would show who was told.

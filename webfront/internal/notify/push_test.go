@@ -68,3 +68,16 @@ func TestRefusalHasTheReasonButNotTheDevice(t *testing.T) {
 		t.Errorf("not fit for the server log: %q", got)
 	}
 }
+
+func TestRefusalHasTheReasonOfMicrosoftsHeader(t *testing.T) {
+	header := http.Header{}
+	header.Set("X-WNS-Status", "dropped")
+	header.Set("X-WNS-Error-Description", "The key does not match /w/?token=secret-device")
+	err := refusal(&http.Response{
+		Status: "401 Unauthorized", Header: header, Body: http.NoBody,
+		Request: httptest.NewRequestWithContext(t.Context(), "POST", "https://push.test/w/?token=secret-device", nil),
+	})
+	if got, want := err.Error(), `push.test answers 401 Unauthorized: "The key does not match /..."`; got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}
