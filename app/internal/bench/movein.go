@@ -214,7 +214,7 @@ func importDump(ctx context.Context, o *options, pool string, d dump) error {
 	read := 0
 	for _, r := range res.Rooms {
 		if read += r.Pool.Messages; !r.Equal {
-			return fmt.Errorf("room %q: %s", r.Name, exportfile.Verdict(r))
+			return fmt.Errorf("room %q: %s", r.Name, exportfile.Verdict(r, false))
 		}
 	}
 	if read != d.messages {

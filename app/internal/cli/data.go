@@ -276,11 +276,12 @@ func (a *app) sayRooms(res transfer.Result) {
 	if len(res.Rooms) == 0 || a.Quiet {
 		return
 	}
-	rooms := exportfile.WorstFirst(res.Rooms)
+	rooms := exportfile.WorstFirst(res)
 	a.Table("ROOM IN MESSAGES FIRST LAST SHA-256 RESULT", func(row func(...any)) {
 		for _, r := range rooms[:min(len(rooms), roomsShown)] {
 			row(r.Name, "source", r.Source.Messages, exportfile.Brief(r.Source.First), exportfile.Brief(r.Source.Last), fmt.Sprintf("%.16s", r.Source.SHA256), "")
-			row("", "pool", r.Pool.Messages, exportfile.Brief(r.Pool.First), exportfile.Brief(r.Pool.Last), fmt.Sprintf("%.16s", r.Pool.SHA256), exportfile.Verdict(r))
+			row("", "pool", r.Pool.Messages, exportfile.Brief(r.Pool.First), exportfile.Brief(r.Pool.Last),
+				fmt.Sprintf("%.16s", r.Pool.SHA256), exportfile.Verdict(r, res.DryRun))
 		}
 	})
 	if n := len(rooms) - roomsShown; n > 0 {

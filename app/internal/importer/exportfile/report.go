@@ -12,6 +12,7 @@ import (
 
 	"parley/internal/export/exportformat"
 	"parley/internal/export/wordcheck"
+	"parley/internal/text/plain"
 )
 
 // Sentence returns a note for people.
@@ -91,9 +92,13 @@ func Brief(m exportformat.Posted) string {
 	return fmt.Sprintf("%s #%d", at.Format(time.RFC3339), m.MessageID)
 }
 
-// Verdict says how the two sides of a room compare.
-func Verdict(r exportformat.Comparison) (text string) {
+// Verdict says how the two sides of a room compare. In a preview, the messages that the pool lacks are no fault.
+func Verdict(r exportformat.Comparison, isPreview bool) (text string) {
 	switch {
+	case isPreview && r.Doubled > 0:
+		text = fmt.Sprintf("%d DOUBLED, %d to be imported", r.Doubled, r.Missing)
+	case isPreview && r.Missing > 0:
+		text = fmt.Sprintf("%d to be imported", r.Missing)
 	case r.Doubled > 0:
 		text = fmt.Sprintf("%d DOUBLED, %d missing", r.Doubled, r.Missing)
 	case r.Missing > 0:
@@ -114,24 +119,46 @@ func Verdict(r exportformat.Comparison) (text string) {
 	return text
 }
 
+// differs reports whether the two sides of a room differ by more than the messages that a preview would import.
+func differs(r exportformat.Comparison, isPreview bool) bool {
+	if isPreview && r.Missing > 0 {
+		return r.Doubled > 0 || lacksContent(r) || r.Pool.Messages+r.Missing < r.Source.Messages
+	}
+	return !r.Equal
+}
+
 // WorstFirst returns the rooms that differ before the others.
-func WorstFirst(rooms []exportformat.Comparison) []exportformat.Comparison {
+func WorstFirst(res exportformat.Result) []exportformat.Comparison {
 	rank := func(r exportformat.Comparison) int {
-		fails := r.Missing+r.Doubled > 0
-		worstFirst := []bool{lacksContent(r), fails, !r.Equal, r.Found > r.Source.Messages, r.Found > 0, true}
+		fails := r.Doubled > 0 || r.Missing > 0 && !res.DryRun
+		worstFirst := []bool{
+			lacksContent(r), fails, differs(r, res.DryRun), r.Missing > 0 && r.Found > r.Source.Messages,
+			r.Missing > 0, r.Found > r.Source.Messages, r.Found > 0, true,
+		}
 		return slices.Index(worstFirst, true)
 	}
-	return slices.SortedStableFunc(slices.Values(rooms), func(a, b exportformat.Comparison) int { return cmp.Compare(rank(a), rank(b)) })
+	byRank := func(a, b exportformat.Comparison) int { return cmp.Compare(rank(a), rank(b)) }
+	return slices.SortedStableFunc(slices.Values(res.Rooms), byRank)
 }
 
 // Total sums the comparison of all rooms up. The source also has the messages that were left out with their rooms.
 func Total(res exportformat.Result) string {
 	equal, found, source, pool := 0, leftOut(res.Notes), 0, 0
+	newMessages, roomsWithNew := 0, 0
 	for _, r := range res.Rooms {
 		if r.Equal {
 			equal++
 		}
+		if r.Missing > 0 {
+			newMessages += r.Missing
+			roomsWithNew++
+		}
 		found, source, pool = found+r.Found-leftOut(r.Notes), source+r.Source.Messages, pool+r.Pool.Messages
+	}
+	if res.DryRun && newMessages > 0 {
+		return fmt.Sprintf("%s to be imported, into %d of %s; the source has %d messages, the file %d, and %d of "+
+			"these are in the pool already", plain.Count(newMessages, "message"), roomsWithNew,
+			plain.Count(len(res.Rooms), "room"), found, source, pool)
 	}
 	return fmt.Sprintf("%d of %d rooms are equal; the source has %d messages, the file %d, and %d of these were read back from the pool", equal, len(res.Rooms), found, source, pool)
 }
@@ -148,6 +175,7 @@ func leftOut(notes []exportformat.Note) (messages int) {
 // page is the template of Report.
 var page = template.Must(template.New("report").Funcs(template.FuncMap{
 	"verdict": Verdict, "total": Total, "sentence": Sentence, "contents": ContentSums, "otherSize": FilesOfOtherSize,
+	"differs": differs,
 }).Parse(`<!DOCTYPE html>
 <html lang="en"><head><meta charset="utf-8"><title>{{.What}} of {{.File}}</title>
 <style>body{font-family:sans-serif}table{border-collapse:collapse}th,td{border:1px solid #999;padding:.2em .5em;text-align:left;vertical-align:top}
@@ -172,8 +200,8 @@ code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</
 {{with .Rooms}}<h2>Rooms</h2>
 <table><tr><th rowspan="2">Room</th><th rowspan="2">Result</th><th colspan="4">Source</th><th colspan="4">Pool</th></tr>
 <tr>{{range 2}}<th>Messages</th><th>First</th><th>Last</th><th>SHA-256</th>{{end}}</tr>
-{{range .}}<tr{{if not .Equal}} class="differs"{{end}}><td>{{.Name}}<br><small>{{.Room}}</small></td>
-{{- "" -}}<td>{{verdict .}}{{with .Contents}}{{range contents . 0}}<br>{{.}}{{end}}{{end}}
+{{range .}}<tr{{if differs . $.DryRun}} class="differs"{{end}}><td>{{.Name}}<br><small>{{.Room}}</small></td>
+{{- "" -}}<td>{{verdict . $.DryRun}}{{with .Contents}}{{range contents . 0}}<br>{{.}}{{end}}{{end}}
 {{- range .Notes}}<br>{{sentence .}}{{end}}</td>{{"" -}}
 {{template "side" .Source}}{{template "side" .Pool}}</tr>
 {{end}}</table>{{end}}</body></html>
@@ -192,7 +220,7 @@ func CheckReport(name string) error {
 
 // Report writes a page that says what an export or import did, or why it failed.
 func Report(name, what, of string, now time.Time, res exportformat.Result, failed error) error {
-	res.Rooms = WorstFirst(res.Rooms)
+	res.Rooms = WorstFirst(res)
 	data := struct {
 		exportformat.Result
 		What, File, At, Error string

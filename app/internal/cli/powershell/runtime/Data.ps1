@@ -83,7 +83,8 @@ function Import-Data($Cmdlet, $Request, [hashtable] $Values) {
     try {
         $preview = {
             $trial = Send-Import $Request.Path ($query + @{ what_if = $true }) $content
-            "$($trial.rows) rows are good and would lead to $($trial.events) events"
+            "$($trial.rows) rows are good and would lead to $($trial.events) events; " +
+                "messages to be imported: $($trial.added)"
         }
         if (Confirm-Change $Cmdlet (Get-Target $Request $Values) -Preview $preview) {
             $result = Send-Import $Request.Path $query $content
