@@ -198,3 +198,66 @@ func TestSlackHistoryStaysWithTheSafeguardsOfItsCategory(t *testing.T) {
 		}
 	}
 }
+
+func TestDesertedConversationsArriveArchived(t *testing.T) {
+	f := newFirm(t)
+	f.allowConversations()
+	f.do(&chat.CreateUser{User: address("cy"), Info: event.UserInfo{}}) // disabled in the pool, but not in Slack
+	withLeaver := func(people ...string) *transfer.Room {
+		room := directMessage(people...)
+		room.Name += ", left"
+		room.FormerMembers = []exportformat.Party{{User: address("left")}}
+		return room
+	}
+	withApp := directMessage("ann")
+	withApp.Name += ", helper"
+	channel := &transfer.Room{Name: "desk", Privacy: event.PrivacySecret, Members: withApp.Members}
+	group := withLeaver("ann", "bob")
+	rows := slackRooms(withLeaver("ann"), withApp, directMessage("ann"), directMessage("ann", "cy"),
+		group, directMessage("ann", "bob"), channel)
+	checkArchived := func(when string, want ...bool) {
+		t.Helper()
+		for i := range want {
+			if room := f.slackRoom(i); room.Info.ReadOnly != want[i] || !f.reads("ann", room.Info.Name) {
+				t.Errorf("%s: %+v", when, room.Info)
+			}
+		}
+	}
+	if res := f.overwrite("slack", rows...); res.Added != 7 || !tells(res, "so it is archived", "Direct: ann, left") {
+		t.Errorf("the import: %+v", res)
+	}
+	checkArchived("after the import", true, true, true, true, false, false, false)
+	if again := f.overwrite("slack", rows...); again.Events != 0 || tells(again, "so it is archived", "") {
+		t.Errorf("the repeated import: %+v", again)
+	}
+
+	cy, _ := f.State().User(address("cy"))
+	cy.Info.Enabled = true
+	f.do(&chat.ChangeUser{User: cy.URI, Info: cy.Info})
+	if !f.reads("cy", "Direct: ann, cy") {
+		t.Error("a person who is enabled later cannot read the conversation")
+	}
+	group.Members = group.Members[:1]
+	f.overwrite("slack", rows...)
+	checkArchived("after bob has left the group", true, true, true, true, true, false, false)
+}
+
+func TestSlackFillsAGeneralThatWasOnlyTriedOut(t *testing.T) {
+	for messages, isFilled := range map[int]bool{1: true, 20: true, 21: false} {
+		f := newFirm(t)
+		f.hire("ann", "", "")
+		info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
+		general := f.Must(t, boss, &chat.CreateRoom{Info: info}).Result.Room
+		ann := chat.Origin{By: address("ann"), Endpoint: "e1", Node: "n1", Incarnation: 1}
+		f.Must(t, ann, &chat.Join{Rooms: []event.RoomID{general}})
+		for range messages {
+			f.Must(t, ann, &chat.Post{Room: general, Text: "Hello"})
+		}
+		rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
+		res, again := f.overwrite("slack", rows...), f.overwrite("slack", rows...)
+		_, isDoubled := f.State().RoomByName("general (slack)")
+		if isDoubled == isFilled || res.Added != 1 || again.Events != 0 || tells(res, "already chat", "") == isFilled {
+			t.Errorf("after %d messages: %+v, and then %+v", messages, res, again)
+		}
+	}
+}

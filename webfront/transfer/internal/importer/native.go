@@ -23,7 +23,11 @@ import (
 const (
 	whyFillsEmptyRoom = "it fills the pool's empty room of this name, which keeps its settings. " +
 		"These people can READ ITS HISTORY"
-	whyNotFilled      = "it gets the file's settings, not those of the pool's empty room of this name, because "
+	whyFillsNewRoom = "it fills the pool's room of this name, which keeps its settings and its few messages. " +
+		"These people can READ ITS HISTORY"
+	whyArchived = "at most one person can still read this conversation, so it is archived; " +
+		"`parley room set ROOM --read-only=false` reopens it"
+	whyNotFilled      = "it gets the file's settings, not those of the pool's room of this name, because "
 	whyKeepsSettings  = "Slack has restricted it, but it has filled a room of the pool, which keeps its settings"
 	whyOtherReaders   = "this person could read only one of the two rooms"
 	whyNoConversation = "it is taken as a secret room instead of a direct conversation, because "
@@ -31,6 +35,10 @@ const (
 
 // generalName is the name of the channel that all members of a Slack workspace are in, and of the room of parley init.
 const generalName = "general"
+
+// maxTrialMessages is how many messages people may have sent to try out a new server. A room general with more is in
+// use, and an import does not mix another history into it.
+const maxTrialMessages = 20
 
 // takeNativeRoom takes a room from Slack as a direct conversation or as the pool's general. It reports false if the
 // row is an ordinary room.
@@ -66,6 +74,22 @@ func isWholeDirectMessage(v *exportformat.Room) bool {
 	people := strings.Count(names, ", ") + 1
 	isPlain := v.Privacy == event.PrivacySecret && v.Type == event.RoomNormal && !v.ReadOnly && len(v.Managers) == 0
 	return isDirect && isPlain && people == len(v.Members) && people > 1 && len(v.FormerMembers) == 0
+}
+
+// archiveIfDeserted archives the room of a direct message in which nobody is left to talk to: the others have left, are
+// apps, or never existed. A room that the pool has is archived only by --overwrite.
+func (p *pass) archiveIfDeserted(s *chat.State, v *exportformat.Room) {
+	isDirect := strings.HasPrefix(v.Name, holds.DirectPrefix) && v.Privacy == event.PrivacySecret
+	room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID))
+	if !isDirect || !s.Uses(event.Format05) || exists && (room.Info.ReadOnly || !p.overwrites()) {
+		return
+	}
+	category := exportformat.Mapped(p.ids.Categories, v.Category)
+	cannotRead := func(who event.Principal) bool { return !s.Enabled(who) || !s.Covers(category, who) }
+	if readers := slices.DeleteFunc(p.membersOf(v), cannotRead); len(readers) <= 1 {
+		v.ReadOnly = true
+		p.notes.name(exportformat.RowRoom, whyArchived, v.Name)
+	}
 }
 
 // membersOf returns the members of a row by their addresses in the pool, sorted.
@@ -118,7 +142,11 @@ func (p *pass) withoutLeavers(s *chat.State, room *chat.Room, v *exportformat.Ro
 func (p *pass) generalFor(s *chat.State, v *exportformat.Room) chat.Command {
 	room, exists := s.RoomByName(generalName)
 	areOpen := v.Privacy == event.PrivacyOpen && room.Info.Privacy == event.PrivacyOpen
-	if !exists || v.Name != generalName || !areOpen || room.LastMessage != 0 {
+	if !exists || v.Name != generalName || !areOpen || room.LastImported != 0 {
+		return nil
+	}
+	if room.LastMessage > maxTrialMessages {
+		p.noteObstacle(whyNotFilled, room.Info.Name, obstacle("people already chat in that room"))
 		return nil
 	}
 	category := exportformat.Mapped(p.ids.Categories, v.Category)
@@ -134,7 +162,11 @@ func (p *pass) generalFor(s *chat.State, v *exportformat.Room) chat.Command {
 		p.noteObstacle(whyNotFilled, room.Info.Name, err)
 		return nil
 	}
-	p.notes.name(exportformat.RowRoom, whyFillsEmptyRoom, room.Info.Name+": "+describeReaders(s, &room))
+	why := whyFillsEmptyRoom
+	if room.LastMessage != 0 {
+		why = whyFillsNewRoom
+	}
+	p.notes.name(exportformat.RowRoom, why, room.Info.Name+": "+describeReaders(s, &room))
 	return command
 }
 
