@@ -107,6 +107,9 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
+	if err := answer.RefuseForm(r); err != nil {
+		return err
+	}
 	file, sum, err := a.spool(r.Body)
 	if err != nil {
 		return err

@@ -5,8 +5,6 @@ import (
 	"crypto/rand"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
 	"strings"
 
 	"parley/internal/front/admission"
@@ -186,21 +184,6 @@ func (c *call) botCorrect() error {
 // botWithdraw takes a message back.
 func (c *call) botWithdraw() error {
 	return c.replace(&Post{Key: cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text())}, true)
-}
-
-// botUpload receives a whole file, which a message can then name.
-func (c *call) botUpload() error {
-	q := c.r.URL.Query()
-	if c.r.ContentLength < 0 || q.Get("name") == "" {
-		return chat.Refuse(chat.CodeInvalid, "send the file as the body, with the header Content-Length, and its name in the address: ?name=report.pdf")
-	}
-	name, err := hook.Decode([]byte(q.Get("name")), "")
-	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "the name of the file is not UTF-8")
-	}
-	c.r.URL.RawQuery = url.Values{"name": {name}, "size": {strconv.FormatInt(c.r.ContentLength, 10)}}.Encode()
-	c.r.SetPathValue("key", cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text()))
-	return c.upload()
 }
 
 // botMessage reads the body, in any form of package hook. The key is that of the header, if there is one: a program may

@@ -52,12 +52,17 @@ type Upload struct {
 // usualPiece is the most that the page sends in one request, and that proxies accept by default.
 const usualPiece = 1 << 20
 
+var errNoFileStore = chat.Refuse(chat.CodeUnsupported, "this node cannot store files")
+
 // upload receives a file, or a part of one: size is that of the file, offset where the part begins. The client chooses the
 // key and repeats the request until it gets the file; what it does not need to send again, the answer says.
 func (c *call) upload() error {
 	fs := c.front.cfg.Files
 	if fs == nil {
-		return chat.Refuse(chat.CodeUnsupported, "this node cannot store files")
+		return errNoFileStore
+	}
+	if err := answer.RefuseForm(c.r); err != nil {
+		return err
 	}
 	room, err := c.room()
 	if err != nil {

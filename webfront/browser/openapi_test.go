@@ -47,7 +47,8 @@ var versionParameter = map[string]string{"version": "the id of the newest versio
 var botRoomOperations = map[string]botOperation{
 	"POST /messages": {id: "Post", summary: "Post a message", in: botNewMessage{}, out: storedPost{}},
 	"POST /files": {id: "Upload", summary: "Upload a file for a message", upload: true, out: Upload{},
-		query: map[string]string{"name": "the name of the file; required"}},
+		query: map[string]string{"name": "the name of the file; required unless the body is a form " +
+			"(multipart/form-data) with one file and no other field"}},
 	"PUT /messages/{message}": {id: "Correct", summary: "Correct one of the bot's messages",
 		query: versionParameter, in: botNewMessage{}, out: storedPost{}},
 	"DELETE /messages/{message}": {id: "Withdraw", summary: "Withdraw one of the bot's messages",

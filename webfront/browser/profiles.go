@@ -158,6 +158,9 @@ func (c *call) setOwnName(name string) error {
 func (c *call) setPicture() error {
 	set := new(chatcmd.SetPicture)
 	if c.r.Method == http.MethodPut {
+		if err := answer.RefuseForm(c.r); err != nil {
+			return err
+		}
 		upload, err := io.ReadAll(c.r.Body)
 		if err != nil {
 			return err

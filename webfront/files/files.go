@@ -10,7 +10,9 @@
 package files
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"io"
 	"io/fs"
@@ -27,6 +29,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/s3"
+	"parley/internal/text/filename"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -77,7 +80,7 @@ type Config struct {
 	ScannerCheck *ScannerCheck
 	// Unscanned accepts files while the scanner does not answer.
 	Unscanned bool
-	// Blocked has the extensions of files that are refused, by name or content.
+	// Blocked has the extensions of files that are refused, by name or content: bat, .bat or *.bat.
 	Blocked []string
 	Logger  *slog.Logger
 	// Now is the clock by which files become due for removal; nil: the machine's.
@@ -107,6 +110,7 @@ func New(c Config) *Service {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+	c.Blocked, _ = filename.ParseExtensions(c.Blocked) // the configuration warns of the other entries
 	return &Service{cfg: c, uploads: map[Key]*upload{}, moved: map[blobs.Sum]bool{}}
 }
 
@@ -176,15 +180,40 @@ func (s *Service) Append(k Key, size, offset uint64, body io.Reader) (have uint6
 		return u.w.Size(), samePiece(u.w.Reader(), u.w.Size(), offset, body)
 	}
 	_, err = io.Copy(u.w, io.LimitReader(body, int64(size-offset)))
-	var disk *fs.PathError
-	switch {
-	case errors.Is(err, syscall.ENOSPC):
-		return u.w.Size(), chat.Refuse(chat.CodeUnavailable, "the disk of this server is full: ask an administrator")
-	case errors.As(err, &disk):
-		return u.w.Size(), err
+	// After an error of the body the connection is gone, and the client asks how much is here.
+	return u.w.Size(), diskError(err)
+}
+
+// diskError returns the answer to an error of this node's disk, and nil for any other error.
+func diskError(err error) error {
+	if errors.Is(err, syscall.ENOSPC) {
+		return chat.Refuse(chat.CodeUnavailable, "the disk of this server is full: ask an administrator")
 	}
-	// After another error the connection is gone, and the client asks how much is here.
-	return u.w.Size(), nil
+	if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
+		return err
+	}
+	return nil
+}
+
+// Spool receives at most limit bytes of a file whose size is not known yet. Meanwhile the file counts as an unfinished
+// upload of the user. It is not stored: it is gone when the caller closes it. An error of body is returned unchanged.
+func (s *Service) Spool(user event.Principal, body io.Reader, limit uint64) (content *os.File, size uint64, err error) {
+	k := Key{User: user, Name: rand.Text()}
+	u, err := s.upload(k, limit)
+	if err != nil {
+		return nil, 0, err
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	defer s.forget(k, u)
+	if u.w == nil {
+		return nil, 0, errEnded
+	}
+	if _, err := io.Copy(u.w, io.LimitReader(body, int64(limit))); err != nil {
+		return nil, 0, cmp.Or(diskError(err), err)
+	}
+	content, err = u.w.Open()
+	return content, u.w.Size(), err
 }
 
 // Received returns how many bytes of an upload are on this node. It does not wait for a piece that is under way.

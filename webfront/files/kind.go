@@ -85,7 +85,7 @@ func textWithProgramMark(r *io.SectionReader, detected *mimetype.MIME) *mimetype
 func (s *Service) allowed(name string, k Kind) error {
 	for _, b := range s.cfg.Blocked {
 		if filename.HasType(name, b) || filename.HasType("."+k.Extension, b) {
-			return chat.Refuse(chat.CodeForbidden, "files of the type %s are not allowed here", strings.ToLower(strings.TrimPrefix(b, ".")))
+			return chat.Refuse(chat.CodeForbidden, "files of the type %s are not allowed here", b)
 		}
 	}
 	return nil

@@ -24,6 +24,18 @@ func postAsBot(w *world) {
 	send("DELETE /token")
 }
 
+// uploadFormAsBot uploads a file as curl -F does.
+func (w *world) uploadFormAsBot(author *person, room, content string) pooltest.Reply {
+	const form = "--b\r\nContent-Disposition: form-data; name=file; filename=report.txt\r\n\r\n%s\r\n--b--\r\n"
+	client := w.botOf(author)
+	send := w.as(author, client)
+	request := fmt.Sprintf("POST /rooms/%s/files "+form, room, content)
+	reply := client.Send(request, "Content-Type", "multipart/form-data; boundary=b")
+	w.traceOutcome(author, "uploads a form to "+room, reply.OK(), reply)
+	send("DELETE /token")
+	return reply
+}
+
 func readAsBot(w *world, m *message) {
 	p := w.somebodyIn(m.room)
 	send := w.as(p, w.botOf(p))

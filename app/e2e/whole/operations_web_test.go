@@ -51,8 +51,13 @@ func withdraw(w *world, m *message) {
 func shareFile(w *world) {
 	r := w.someRoom()
 	author, content := w.somebodyIn(r), w.newWord(fileContent, r)
-	reply := w.web(author)("POST /rooms/%s/files/%d?name=report.txt&size=%d %s",
-		r.id, w.step.number, len(content.text), content)
+	var reply pooltest.Reply
+	if w.step.number%3 == 0 { // not by the dice, so that the seeds keep their plans
+		reply = w.uploadFormAsBot(author, r.id, content.text)
+	} else {
+		reply = w.web(author)("POST /rooms/%s/files/%d?name=report.txt&size=%d %s",
+			r.id, w.step.number, len(content.text), content)
+	}
 	if !reply.OK() {
 		return
 	}

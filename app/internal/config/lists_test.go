@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func loadWithVariable(t *testing.T, variable string) (Config, error) {
@@ -47,5 +48,19 @@ func TestEveryKeyHasAVariable(t *testing.T) {
 		if entry.Env == "" && entry.Type != "section" && !strings.Contains(entry.Key, "[]") {
 			t.Errorf("%s (%s) has no variable", entry.Key, entry.Type)
 		}
+	}
+}
+
+func TestBlockedExtensionsHaveOneSpellingOrAWarning(t *testing.T) {
+	c, err := loadWithVariable(t, "PARLEY_FILES_BLOCKED=*.EXE,.bat *.* text/html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := c.Values()["files.blocked"], `["*.*", bat, exe, text/html]`; got != want {
+		t.Errorf("the setting is %s, want %s", got, want)
+	}
+	warnings := c.Warnings(time.Now())
+	if len(warnings) != 2 || !strings.HasPrefix(warnings[0], "files.blocked: `*.*` has no effect") {
+		t.Errorf("the warnings are %q", warnings)
 	}
 }

@@ -200,7 +200,8 @@ func loadEnv(k *koanf.Koanf, src Sources, doc *document) error {
 
 // libraryWords replaces what the libraries call the things of a configuration file.
 var libraryWords = strings.NewReplacer("has invalid keys: ", "there is no such key: ", "mapping key ", "the key ",
-	"already defined at", "is also in")
+	"already defined at", "is also in",
+	"did not find expected alphabetic or numeric character", `a value that begins with * or & needs quotes: "*.bat"`)
 
 // oneLine returns an error of the YAML or decoding library as one line, because their messages have several lines.
 func oneLine(err error) string {

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/text/filename"
 	"parley/internal/text/userinput"
 )
 
@@ -83,9 +84,10 @@ func (c *Config) normalized() Config {
 	if at, err := time.Parse(clock, c.Backup.At); err == nil {
 		n.Backup.At = at.Format(clock)
 	}
-	n.Files.Blocked = nil
-	for _, extension := range c.Files.Blocked {
-		n.Files.Blocked = append(n.Files.Blocked, strings.ToLower(strings.TrimPrefix(extension, ".")))
+	extensions, ignored := filename.ParseExtensions(c.Files.Blocked)
+	n.Files.Blocked = extensions
+	for _, entry := range ignored { // in the spelling that earlier releases have recorded
+		n.Files.Blocked = append(n.Files.Blocked, strings.ToLower(strings.TrimPrefix(entry.Item, ".")))
 	}
 	return n
 }

@@ -52,3 +52,25 @@ func FuzzClean(f *testing.F) {
 		}
 	})
 }
+
+func TestParseExtensions(t *testing.T) {
+	for entry, want := range map[string]string{
+		"bat": "bat", ".bat": "bat", "*.bat": "bat", " *.BAT\u200b ": "bat", "*.tar.gz": "tar.gz", "c++": "c++",
+		"exe,bat": "exe bat", "*.exe; *.bat;": "exe bat", ".exe .bat": "exe bat", "exe\nbat": "exe bat", "$$$": "$$$",
+	} {
+		if got, ignored := ParseExtensions([]string{entry}); strings.Join(got, " ") != want || ignored != nil {
+			t.Errorf("%q: %q, ignored: %q", entry, got, ignored)
+		}
+	}
+	for entry, want := range map[string]string{
+		"": "empty", " , ": "empty", "*": "pattern", "*.*": "pattern", "*.doc?": "pattern", "*bat": "pattern",
+		"application/x-msdownload": "MIME", "image/*": "MIME", `C:\Program Files\*.exe`: "path", "**/*.bat": "path",
+		"%PATHEXT%": "variables", "$BLOCKED": "variables", "${BLOCKED}": "variables",
+		".": "no extension", "*.": "no extension", "bat.": "no extension", "'bat'": "no extension",
+	} {
+		got, ignored := ParseExtensions([]string{entry})
+		if got != nil || len(ignored) != 1 || !strings.Contains(ignored[0].Reason, want) {
+			t.Errorf("%q: %q, ignored: %q", entry, got, ignored)
+		}
+	}
+}

@@ -59,7 +59,7 @@ paths:
     post:
       operationId: botUpload
       parameters:
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:
@@ -450,7 +450,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:
