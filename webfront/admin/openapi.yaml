@@ -4611,6 +4611,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/NetworkView'
           description: what it knows of the other nodes; missing in its first seconds
+        no_sip:
+          description: it has neither listen.sip nor listen.sips
+          type: boolean
         node:
           type: string
         problems:
@@ -8510,7 +8513,7 @@ paths:
     post:
       operationId: botUpload
       parameters:
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:
@@ -8901,7 +8904,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:

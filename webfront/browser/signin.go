@@ -137,6 +137,8 @@ type Offer struct {
 	SignOutStops []string `json:"sign_out_stops,omitempty"`
 	// NeedsFactor says that the sign-in becomes a fresh one if its user enrols a second factor now.
 	NeedsFactor bool `json:"needs_factor,omitempty"`
+	// NoSIP says that no SIP device can sign in. Only a single server knows that: other nodes may have SIP.
+	NoSIP bool `json:"no_sip,omitempty"`
 }
 
 // OtherPool is another pool of the organisation, with accounts and rooms of its own.
@@ -151,6 +153,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		Organisation: f.cfg.Organisation}
 	o.Mail, o.MissedMail = f.offersReset(st), f.mailer != nil
 	o.Console, o.Client = f.cfg.Console, f.cfg.ClientVersion
+	o.NoSIP = f.cfg.NoSIP && (f.cfg.Peers == nil || len(f.cfg.Peers()) == 0)
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}

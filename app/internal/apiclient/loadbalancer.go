@@ -31,6 +31,7 @@ func FindLoadBalancer(p *pooldir.Pool, server string) (*LoadBalancer, error) {
 	}
 	host, adminPort := u.Hostname(), cmp.Or(u.Port(), "443")
 	var listen config.Listen
+	var anySIPS string // only some nodes may have SIP
 	for i, n := range p.Nodes {
 		cfg, err := n.Load(nil)
 		if err != nil {
@@ -42,13 +43,14 @@ func FindLoadBalancer(p *pooldir.Pool, server string) (*LoadBalancer, error) {
 		if i == 0 || portOf(cfg.AdminAPI()) == adminPort {
 			listen = cfg.Listen
 		}
+		anySIPS = cmp.Or(anySIPS, cfg.Listen.SIPS)
 	}
 	balancer := &LoadBalancer{HTTPS: net.JoinHostPort(host, adminPort)}
 	if listen.Admin != "" {
 		balancer.HTTPS = net.JoinHostPort(host, portOf(listen.HTTPS))
 	}
-	if listen.SIPS != "" {
-		balancer.SIPS = net.JoinHostPort(host, portOf(listen.SIPS))
+	if sips := cmp.Or(listen.SIPS, anySIPS); sips != "" {
+		balancer.SIPS = net.JoinHostPort(host, portOf(sips))
 	}
 	return balancer, nil
 }

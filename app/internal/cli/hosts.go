@@ -78,6 +78,9 @@ func (a *app) poolDNSCmd() *cobra.Command {
 			}
 			return nil
 		}
+		if p.LacksSIP() {
+			return fmt.Errorf("pool dns: the records are for SIP clients, and no node in %s has a SIP listener", p.Dir)
+		}
 		if len(records) == 0 {
 			return fmt.Errorf("pool dns: the nodes in %s can only be reached from their own machine; `parley pool init --host` creates a pool that other machines can reach", p.Dir)
 		}

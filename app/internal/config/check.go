@@ -155,8 +155,8 @@ func (c *Config) checkListen(k *checker) {
 	if c.Listen.Peer == "" {
 		k.add("listen.peer", "no address for the other nodes; set HOST:PORT")
 	}
-	if c.Listen.SIP == "" && c.Listen.SIPS == "" {
-		k.add("listen.sip", "neither listen.sip nor listen.sips is set, so no client could sign in")
+	if !c.HasSIP() && c.Listen.HTTPS == "" {
+		k.add("listen.sip", "none of listen.https, listen.sip and listen.sips is set, so no client could sign in")
 	}
 	for _, l := range c.Listeners() {
 		if _, err := checkAddr(l.Addr); err != nil && strings.HasPrefix(l.Key, "listen.") { // checkTLS has the other

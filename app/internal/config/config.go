@@ -120,7 +120,7 @@ type OtherPool struct {
 
 // Listen holds one address per service, as HOST:PORT. Port 0 takes any free port. Empty switches the service off.
 type Listen struct {
-	// Address for unencrypted SIP over TCP and UDP.
+	// Address for unencrypted SIP over TCP and UDP. Without this key and listen.sips, the node has no SIP.
 	SIP string `koanf:"sip" scope:"local"`
 	// Address for SIP over TLS 1.2 or later.
 	SIPS string `koanf:"sips" scope:"local"`
@@ -354,7 +354,7 @@ type Limits struct {
 // Files says which files users may share. How large they may be, `parley config set --max-file-size-kb` says, and whether a
 // room has any, its category.
 type Files struct {
-	// File extensions that are refused. Content of such a type is refused under any name.
+	// File extensions that are refused, such as bat or "*.bat". Content of such a type is refused under any name.
 	Blocked []string `koanf:"blocked" scope:"pool"`
 	// Socket path or HOST:PORT of the virus scanner clamd. Empty: files are not scanned.
 	Clamd string `koanf:"clamd" scope:"presence"`

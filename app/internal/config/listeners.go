@@ -33,6 +33,9 @@ func (c *Config) Listeners() []Listener {
 	return slices.DeleteFunc(all, func(l Listener) bool { return l.Addr == "" })
 }
 
+// HasSIP reports whether the node listens for SIP clients.
+func (c *Config) HasSIP() bool { return c.Listen.SIP != "" || c.Listen.SIPS != "" }
+
 // lookupWithin limits the lookup of one host name.
 const lookupWithin = 2 * time.Second
 

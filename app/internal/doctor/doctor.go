@@ -159,6 +159,7 @@ func Examine(f Facts) []Finding {
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	devicePasswords(f, &out)
+	sipServers(f, &out)
 	singleSignOn(f, &out)
 	duplicateAccounts(f, &out)
 	guests(f, &out)
@@ -368,8 +369,13 @@ func certificates(f Facts, out *findings) {
 		}
 	}
 	first = slices.MinFunc(public, func(a, b adminapi.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
-	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; `parley test message --tls --target NAME:PORT` tries it as a client does",
-		time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
+	expires := time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly)
+	if lackSIP(f.Nodes) {
+		out.ok("certificates", "the one for browsers expires on %s, on %s", expires, first.Node)
+		return
+	}
+	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; "+
+		"`parley test message --tls --target NAME:PORT` tries it as a client does", expires, first.Node)
 }
 
 func size(n uint64) string {

@@ -114,6 +114,9 @@ func describeUnmatched(values []adminapi.UnmatchedValue) string {
 
 // devicePasswords points out the way round second factors, where the pool requires them.
 func devicePasswords(f Facts, out *findings) {
+	if lackSIP(f.Nodes) {
+		return
+	}
 	rule := f.SignIn.DeviceRule
 	everybody := f.FactorRule != nil && f.FactorRule.Everybody // that includes device passwords
 	if rule != nil && (rule.Required || everybody) && rule.ByFrontEnds > 0 {

@@ -52,3 +52,20 @@ func TestSignInFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesWithoutSIP(t *testing.T) {
+	for want, other := range map[string]adminapi.NodeStatus{
+		"":                           {NoSIP: true},
+		"device-password require":    {},
+		"no active server has a SIP": {Idle: true},
+	} {
+		facts := Facts{Nodes: []adminapi.NodeStatus{{NoSIP: true}, other},
+			FactorRule: &adminapi.FactorRule{Required: true}, SignIn: SignInFacts{DeviceRule: &adminapi.DeviceRule{}}}
+		var found findings
+		devicePasswords(facts, &found)
+		sipServers(facts, &found)
+		if want == "" && len(found) > 0 || want != "" && !strings.Contains(found[len(found)-1].Text, want) {
+			t.Errorf("beside %+v: %v", other, found)
+		}
+	}
+}

@@ -134,7 +134,11 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 		about := &subject{topic: topicVotersAway}
 		switch here := bySite[site]; {
 		case able > voters/2:
-			if !slices.ContainsFunc(left, func(n adminapi.NodeStatus) bool { return !n.Idle }) {
+			switch {
+			case lackSIP(nodes), slices.ContainsFunc(left, acceptsSIP):
+			case lackSIP(left):
+				then += ", but SIP clients cannot sign in, because no other node has a SIP listener"
+			default:
 				then += ", but SIP clients cannot sign in until `parley pool servers set --swap`"
 			}
 		case len(left) == 0:

@@ -82,6 +82,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 		s.Clients = f.Sessions()
 	}
 	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
+	s.NoSIP = !p.n.cfg.HasSIP()
 	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
 	if p.Disputed() == "" && !p.n.isStranded() && !p.n.isFenced() { // otherwise the check nodes does not look either
 		s.Network, s.Relayed = p.Views()

@@ -88,7 +88,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "one-history", GuardsData: true, Run: quick(n.members.Halted)},
 		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.
 		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
-		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
+		{Name: "active-servers", Run: settled(quick(n.activeServersProblem))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "load", Warn: true, Run: quick(n.admission.Problem)},
 		{Name: "https-connections", Warn: true, Run: quick(n.httpsLimit.Problem)},
@@ -281,4 +281,12 @@ func (n *Node) Problems() []string { return n.health.Problems() }
 // from the others, is alive: a new start would not help it.
 func (n *Node) Alive() bool {
 	return n.pulse.Beats(n.views.Rooms.Offset(), n.log.Head().Offset) && n.log.Err() == nil
+}
+
+// activeServersProblem reports that no node accepts new SIP clients. That does not concern a node without SIP.
+func (n *Node) activeServersProblem() error {
+	if !n.cfg.HasSIP() {
+		return nil
+	}
+	return n.members.NoActiveServer()
 }

@@ -177,6 +177,9 @@ func (n *Node) readiness() http.Handler {
 		switch {
 		case !r.URL.Query().Has("sip"):
 			web.ServeHTTP(w, r)
+		case !n.cfg.HasSIP():
+			w.Header().Set("Cache-Control", "no-store")
+			http.Error(w, "no SIP listener", http.StatusServiceUnavailable)
 		case n.starting("the node") == nil && n.members.Idle():
 			w.Header().Set("Cache-Control", "no-store")
 			http.Error(w, "idle", http.StatusServiceUnavailable)

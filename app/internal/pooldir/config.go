@@ -35,8 +35,14 @@ public_url: {{printf "%q" .}} # the address that people open
 site: "{{.}}"
 {{- end}}
 listen:{{if .Wide}} # on every address of this machine; put one before the port to listen there only{{end}}
+{{- if .NoSIP}}
+  # SIP is off. To accept SIP clients, remove the # before one of these keys.
+  # sip: {{.Addr 0}}
+  # sips: {{.Addr 1}}
+{{- else}}
   sip: {{.Addr 0}} # TCP and UDP
   sips: {{.Addr 1}}
+{{- end}}
   https: {{.Addr 2}}
   peer: {{.Addr 3}}
   ops: {{.Addr 4}}

@@ -122,19 +122,23 @@ func (p *Pool) BasePort() (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	_, port, err := net.SplitHostPort(c.Listen.SIP)
+	key, addr, service := "listen.sip", c.Listen.SIP, portSIP
+	if addr == "" {
+		key, addr, service = "listen.peer", c.Listen.Peer, portPeer
+	}
+	_, port, err := net.SplitHostPort(addr)
 	if err != nil {
-		return 0, fmt.Errorf("%s: listen.sip: %w", p.Nodes[0].Config, err)
+		return 0, fmt.Errorf("%s: %s: %w", p.Nodes[0].Config, key, err)
 	}
 	n, err := strconv.Atoi(port)
 	if err != nil {
-		return 0, fmt.Errorf("%s: listen.sip: %w", p.Nodes[0].Config, err)
+		return 0, fmt.Errorf("%s: %s: %w", p.Nodes[0].Config, key, err)
 	}
 	number, err := strconv.Atoi(p.Nodes[0].ID[1:])
 	if p.samePorts() {
 		number = 1
 	}
-	return n - portsPerNode*number - portSIP, err
+	return n - portsPerNode*number - service, err
 }
 
 func (p *Pool) samePorts() bool { return exists(filepath.Join(p.Dir, portsFile)) }
@@ -146,6 +150,7 @@ func (p *Pool) options() (o Options, hash string, err error) {
 		return o, "", err
 	}
 	o = Options{Nodes: len(p.Nodes), Domain: c.Domain, PoolURI: c.PoolURI, Demo: c.Demo, SamePorts: p.samePorts()}
+	o.NoSIP = !c.HasSIP()
 	if o.Names, err = p.names(); err != nil {
 		return o, "", err
 	}

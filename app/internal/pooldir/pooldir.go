@@ -85,6 +85,8 @@ type Options struct {
 	Exists bool
 	// Trial: the pool is a trial copy, and its certificates say so.
 	Trial bool
+	// NoSIP: the nodes do not listen for SIP clients.
+	NoSIP bool
 	// Server has the further settings of a pool that began with `parley init`.
 	Server Server
 }

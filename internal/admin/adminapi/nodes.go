@@ -55,6 +55,7 @@ type NodeStatus struct {
 	Failing   []string     `json:"failing,omitempty" doc:"names of the checks of its /readyz that fail"`
 	Drained   bool         `json:"drained,omitempty" doc:"it accepts no clients until a restart, or until it is taken back"`
 	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
+	NoSIP     bool         `json:"no_sip,omitempty" doc:"it has neither listen.sip nor listen.sips"`
 	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
 	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
 	Symptoms  []Symptom    `json:"symptoms,omitempty" doc:"the parts of some problems, with what each is about"`

@@ -113,12 +113,14 @@ func (a *runner) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) err
 				logger.Warn("the demo users did not finish their first conversations", "error", err)
 			}
 		}
-		a.welcome(p, configs, chatter)
-		if chatter {
-			var addrs []string
-			for _, c := range configs {
+		var addrs []string // the chatter uses SIP
+		for _, c := range configs {
+			if chatter && c.Listen.SIP != "" {
 				addrs = append(addrs, c.Listen.SIP)
 			}
+		}
+		a.welcome(p, configs, len(addrs) > 0)
+		if len(addrs) > 0 {
 			synthetic.Chatter(ctx, addrs, configs[0].Domain, logger)
 		}
 	})

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -285,7 +286,8 @@ func (a *runner) printNode(c config.Config, n runningNode) {
 		a.Must(a.Emit(NodeLine{Node: c.Node, SIP: at.SIP, SIPS: at.SIPS, HTTPS: at.HTTPS, Peer: at.Peer, Ops: at.Ops, Data: c.Data}))
 		return
 	}
-	a.Say("%s  sip %s  sips %s  https %s  ops http://%s  data %s", c.Node, at.SIP, at.SIPS, at.HTTPS, at.Ops, c.Data)
+	a.Say("%s  sip %s  sips %s  https %s  ops http://%s  data %s",
+		c.Node, cmp.Or(at.SIP, "off"), cmp.Or(at.SIPS, "off"), cmp.Or(at.HTTPS, "off"), at.Ops, c.Data)
 }
 
 func (a *runner) printPool(p PoolLine) {

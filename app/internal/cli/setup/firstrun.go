@@ -61,6 +61,9 @@ const firstUnprivilegedPort = 1024
 // avoidPrivilegedPorts replaces the ports that the service's user gets only from systemd by free ones.
 func avoidPrivilegedPorts(l *config.Listen) error {
 	for _, addr := range []*string{&l.SIP, &l.SIPS, &l.HTTPS, &l.Peer, &l.Ops} {
+		if *addr == "" { // the service is switched off
+			continue
+		}
 		host, portText, err := net.SplitHostPort(*addr)
 		if err != nil {
 			return err

@@ -59,6 +59,16 @@ func (old *oldServer) checkDomain(restored string) error {
 		"or rename that file to restore without its settings", old.file, old.Domain, restored)
 }
 
+// checkWorksWithoutSIP refuses to take the SIP listeners from a configuration that would not start without them.
+func (old *oldServer) checkWorksWithoutSIP() error {
+	isProxied := slices.Contains(old.ProxyProtocol, "sip") || slices.Contains(old.ProxyProtocol, "sips")
+	if isProxied || len(old.SIP.FrontEnds) > 0 {
+		return fmt.Errorf("--no-sip: first remove sip.front_ends from %s, and sip and sips from its proxy_protocol",
+			old.file)
+	}
+	return nil
+}
+
 // localBackupDir returns the directory of the scheduled backups, or nothing if there is none.
 func (old *oldServer) localBackupDir() string {
 	if old.Backup.S3.Endpoint != "" {
@@ -157,6 +167,9 @@ func (old *oldServer) changesForOptions(o *options, p *plan) changes {
 	if p.trial || old.PageURL() == publicURL(old.Host, strconv.Itoa(portOf(old.Listen.HTTPS))) {
 		out["public_url"] = p.pool.Server.PublicURL // any other is that of a proxy
 	}
+	if o.noSIP && old.HasSIP() {
+		out["listen.sip"], out["listen.sips"] = nil, nil
+	}
 	switch acme := p.pool.Server.ACME; {
 	case p.certFile != "":
 		out["tls.acme"], out["tls.public_cert"], out["tls.public_key"] = nil, pooldir.PublicCertFile,
@@ -198,7 +211,10 @@ func withNewHost(names []string, oldHost, newHost string) []string {
 
 // listeners returns the addresses on which the server listens after some changes.
 func (old *oldServer) listeners(changed changes) []config.Listener {
-	all := old.Listeners()
+	all := slices.DeleteFunc(old.Listeners(), func(l config.Listener) bool {
+		value, isChanged := changed[l.Key]
+		return isChanged && value == nil
+	})
 	for i := range all {
 		if addr, ok := changed[all[i].Key].(string); ok {
 			all[i].Addr = addr

@@ -30,6 +30,7 @@ type options struct {
 	acmeDirectory, acmeEmail string
 	backupDir, archiveDir    string
 	basePort, httpsPort      int
+	noSIP                    bool
 	source                   string // the backup of --restore
 	restore                  frombackup.RestoreOptions
 	notifications            notifications
@@ -68,6 +69,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 	o.notifications.addTo(cmd)
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
+	f.BoolVar(&o.noSIP, "no-sip", false, "open no ports for SIP clients; people chat in the web client")
 	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
 }
 
@@ -144,7 +146,7 @@ func (o options) plan() (p *plan, err error) {
 	}
 	// The host is a further name too, so that nodes which are added later can answer for it.
 	p.pool = pooldir.Options{Nodes: 1, Domain: strings.ToLower(o.domain), BasePort: o.basePort,
-		Hosts: names, Names: names, SamePorts: true, Exists: true}
+		Hosts: names, Names: names, SamePorts: true, Exists: true, NoSIP: o.noSIP}
 	if o.source != "" {
 		p.pool.Domain = "example.com" // passes the check, until the restore has read the domain of the backup
 	}

@@ -44,6 +44,9 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	sh.Say("Room           %s, with everybody in it", roomName)
 	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
 	sh.Say("Backups        %s, hourly and encrypted", r.BackupDir)
+	if p.pool.NoSIP {
+		sh.Say("SIP            off: people chat in the web client")
+	}
 	p.notifications.say(sh)
 	sayNextSteps(sh, r.ToDo, r.Start)
 	sh.Say("\nThen open this link to choose the password of %s. It works once, within 7 days:", r.Admin)

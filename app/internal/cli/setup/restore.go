@@ -176,6 +176,10 @@ func (p *plan) stepsToDo(r backup.Restored, newPassphrase bool) []string {
 	if p.trial { // finding the other steps writes into the archives
 		return toDo
 	}
+	if !p.pool.NoSIP {
+		toDo = append(toDo, "This server accepts SIP clients. If the old server did not, remove listen.sip and "+
+			"listen.sips from "+p.file(pooldir.ConfigFile)+".")
+	}
 	return slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
 }
 

@@ -141,6 +141,11 @@ func (r *replacement) planServer(ctx context.Context, o *options) (warnings []st
 	if r.old != nil {
 		r.old.fillIn(o)
 	}
+	if r.old != nil && o.noSIP {
+		if err := r.old.checkWorksWithoutSIP(); err != nil {
+			return nil, shell.Usagef("%w", err)
+		}
+	}
 	p, err := o.plan()
 	if err != nil {
 		return nil, shell.Usagef("%w", err)

@@ -99,13 +99,21 @@ func (c *crowd) accepted() (n int, last time.Time) {
 	return len(c.posts), last
 }
 
+// deviceOf returns the device of the i-th client. In a pool without SIP over TLS, all clients are browsers.
+func (c *crowd) deviceOf(i int) device {
+	user := c.users[i%len(c.users)]
+	switch {
+	case len(c.addrs) == 0:
+		return &window{crowd: c, at: i % len(c.pages), tab: c.newTab(user, patience)}
+	case (i+1)%browserEvery == 0 && len(c.pages) > 0:
+		return &window{crowd: c, at: i / browserEvery % len(c.pages), tab: c.newTab(user, patience)}
+	}
+	return &phone{crowd: c, at: i % len(c.addrs), options: siptest.Options{User: user, Epid: newDevice()}}
+}
+
 // talk is one client.
 func (c *crowd) talk(i int) {
-	user := c.users[i%len(c.users)]
-	var d device = &phone{crowd: c, at: i % len(c.addrs), options: siptest.Options{User: user, Epid: newDevice()}}
-	if (i+1)%browserEvery == 0 && len(c.pages) > 0 {
-		d = &window{crowd: c, at: i / browserEvery % len(c.pages), tab: c.newTab(user, patience)}
-	}
+	d := c.deviceOf(i)
 	defer d.leave()
 	for n := uint64(1); !c.stop.Load(); n++ {
 		p := post{text: fmt.Sprintf("drill %s, client %d, message %d", c.name, i+1, n), sent: time.Now()}

@@ -176,8 +176,8 @@ func (p *Pool) crowd(name string) (*crowd, error) {
 	if _, c.roomID, err = chat.ParseRoomURI(p.room); err != nil {
 		return nil, err
 	}
-	if len(c.addrs) == 0 {
-		return nil, errors.New("no node of the pool accepts SIP over TLS; set listen.sips in the configurations")
+	if len(c.addrs)+len(c.pages) == 0 {
+		return nil, errors.New("no node of the pool accepts clients over TLS; set listen.https or listen.sips")
 	}
 	trust, err := pki.Client(p.o.Dir.CA())
 	c.tls = trust

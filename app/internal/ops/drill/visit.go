@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -54,7 +55,7 @@ func (p *Pool) clientHosts() []Host {
 // visited says where visitAll goes.
 func (p *Pool) visited() string {
 	if p.balancer != nil {
-		return "through " + p.balancer.HTTPS + " and " + p.balancer.SIPS + " only"
+		return "through " + strings.TrimSuffix(p.balancer.HTTPS+" and "+p.balancer.SIPS, " and ") + " only"
 	}
 	return "on every node"
 }

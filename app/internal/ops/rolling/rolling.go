@@ -213,7 +213,7 @@ func (r *Restart) find(ctx context.Context, id event.NodeID) (adminapi.NodeStatu
 func Shares(all []adminapi.NodeStatus) map[event.NodeID]int {
 	serving := slices.DeleteFunc(slices.Clone(all), func(n adminapi.NodeStatus) bool {
 		overfull := failsOnly(n, "connections") // spreading its clients is the repair
-		return !n.Ready && !overfull || n.Idle || n.State == adminapi.StateDown
+		return !n.Ready && !overfull || n.Idle || n.NoSIP || n.State == adminapi.StateDown
 	})
 	total := 0
 	for _, n := range serving {

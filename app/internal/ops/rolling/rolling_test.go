@@ -111,3 +111,10 @@ func TestSharesOfFullNode(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestNodeWithoutSIPGetsNoShare(t *testing.T) {
+	got := Shares([]adminapi.NodeStatus{{Node: "n1", Ready: true, Clients: 100}, {Node: "n2", Ready: true, NoSIP: true}})
+	if len(got) > 0 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,11 +55,26 @@ func (t *Message) FromDir(ctx context.Context, p *pooldir.Pool, only string, sec
 			addrs = append(addrs, addr)
 		}
 	}
+	if len(addrs) == 0 {
+		return noListener(configs, secure)
+	}
 	var failed []string
 	if t.Targets, failed = firstListeners(ctx, addrs, 2); len(t.Targets) == 0 {
 		return class.Errorf(apiclient.ErrUnavailable, "no node answers: %s; start the pool", strings.Join(failed, ", "))
 	}
 	return nil
+}
+
+// noListener says why the test finds no address in the configurations of some nodes.
+func noListener(configs []config.Config, secure bool) error {
+	switch {
+	case !slices.ContainsFunc(configs, func(c config.Config) bool { return c.HasSIP() }):
+		return errors.New("this test uses SIP, and neither listen.sip nor listen.sips is set; " +
+			"check the server with `parley doctor`")
+	case secure:
+		return class.Errorf(apiclient.ErrUnavailable, "listen.sips is not set; leave out --tls and --ca-file")
+	}
+	return class.Errorf(apiclient.ErrUnavailable, "listen.sip is not set; add --tls")
 }
 
 // firstListeners returns the first addresses that accept a connection, and why those before them do not. If the first

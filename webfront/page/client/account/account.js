@@ -60,12 +60,18 @@ const passwordItems = (chat) =>
     : [{ name: say("Change password"), icon: "key", run: () => withForms((forms) => forms.changePassword(chat)) }];
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
+const devicePasswordItems = (chat) =>
+  chat.offer.no_sip || chat.state.me.guest
+    ? []
+    : [{ name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) }];
+
+/** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
 export const accountItems = (chat) => [
   { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
   { name: say("Theme and language"), icon: "sun", run: () => withForms((forms) => forms.appearance(chat, wear)) },
   compactItem(chat),
   ...passwordItems(chat),
   { name: say("Second factor"), icon: "shield", run: openFactors },
-  !chat.state.me.guest && { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },
+  ...devicePasswordItems(chat),
   { name: say("Sign-ins"), icon: "device", run: () => withForms((forms) => forms.signIns()) },
 ];

@@ -14,6 +14,7 @@ import { say } from "../languages/words.js";
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
  *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean, provider_only?: boolean, guests?: boolean,
  *   mail?: boolean, missed_mail?: boolean, console?: string, client?: string, sign_out_stops?: string[],
+ *   no_sip?: boolean,
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
 const chatHelp = "/help/use/web-client#sign-in";

@@ -1,0 +1,97 @@
+package node
+
+import (
+	"encoding/json"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"parley/app/internal/config"
+	"parley/webfront/browser"
+)
+
+// A server without SIP serves browsers and bots, and stores the file of a bot's form.
+func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
+	t.Parallel()
+	x := newPool(t, 1, slog.New(slog.DiscardHandler), func(c *config.Config) {
+		c.Listen.SIP, c.Listen.SIPS, c.Files.Blocked = "", "", []string{"*.exe, *.BAT", "*"}
+	})
+	transport := &http.Transport{TLSClientConfig: x.nodes[0].identity.PeerClient(x.cfg[0].Node)}
+	t.Cleanup(transport.CloseIdleConnections)
+	client := &seat{&balanced{t, x, &http.Client{Transport: transport}}, x.nodes[0].Addresses().HTTPS, "alice"}
+	ready := httptest.NewRecorder()
+	x.nodes[0].readiness().ServeHTTP(ready, httptest.NewRequestWithContext(t.Context(), "GET", "/readyz?sip", nil))
+	if ready.Code != 503 {
+		t.Errorf("a load balancer would send SIP clients: %d", ready.Code)
+	}
+	if offer := client.want(200, "GET", browser.Prefix+"/session", ""); !strings.Contains(offer, `"no_sip":true`) {
+		t.Errorf("the web client would offer device passwords: %s", offer)
+	}
+	var bot browser.Token
+	issued := client.want(201, "POST", browser.BotPrefix+"/token", "", "Authorization", "Basic YWxpY2U6cGFybGV5")
+	if err := json.Unmarshal([]byte(issued), &bot); err != nil {
+		t.Fatal(err)
+	}
+	bearer := "Bearer " + bot.Token
+	upload := func(status int, query, contentType, body, key string) string {
+		t.Helper()
+		return client.want(status, "POST", browser.BotPrefix+"/rooms/Lobby/files"+query, body,
+			"Authorization", bearer, "Content-Type", contentType, "Idempotency-Key", key)
+	}
+	const form, end = "multipart/form-data; boundary=b", "--b--\r\n"
+	part := func(parameters, content string) string {
+		return "--b\r\nContent-Disposition: form-data; " + parameters + "\r\n\r\n" + content + "\r\n"
+	}
+	file, field := part("name=file; filename=a.log", "passed"), part("name=channel", "x")
+	largest := strings.Repeat("x", int(x.nodes[0].views.State().Limits().MaxFileSizeKB<<10))
+
+	for _, c := range []struct{ query, contentType, body, name, content string }{
+		{"", form, file + end, "a.log", "passed"},
+		{"?name=b.log", `Multipart/Form-Data; Boundary="b"`, file + "--b--", "b.log", "passed"},
+		{"", form, part(`name=f; filename="C:\\logs\\empty.log"`, "") + end, "empty.log", ""},
+		{"", form, part("name=f; filename=largest.log", largest) + end, "largest.log", largest},
+		{"?name=a.mht", "multipart/related; boundary=b", file + end, "a.mht", file + end},
+		{"?name=a.eml", "message/rfc822", file + end, "a.eml", file + end},
+	} {
+		var got browser.Upload
+		answer := upload(200, c.query, c.contentType, c.body, "")
+		if err := json.Unmarshal([]byte(answer), &got); err != nil || got.File == nil || got.File.Name != c.name {
+			t.Fatalf("%s: %s, %v", c.name, answer, err)
+		}
+		path := browser.BotPrefix + "/files/" + string(got.File.ID) + "/" + c.name
+		if stored := client.want(200, "GET", path, "", "Authorization", bearer); stored != c.content {
+			t.Errorf("%s is stored as %.200q", c.name, stored)
+		}
+	}
+
+	if first := upload(200, "", form, file+end, "k"); upload(200, "", form, file+end, "k") != first {
+		t.Error("a repeated form is stored again")
+	}
+	upload(409, "", form, part("name=file; filename=a.log", "failed")+end, "k")
+
+	for _, c := range []struct {
+		status                   int
+		contentType, body, cause string
+	}{
+		{400, form, end, "has no file"},
+		{400, form, field + file + end, "channel"},
+		{400, form, file + field + end, "channel"},
+		{400, form, file + file + end, "several files"},
+		{400, form, file, "ends before"},
+		{400, form, file + "--b\r\n", "ends before"},
+		{400, form, file + "--b\r\nContent-Disposition: form-data; name=g; filename=b.log\r\n", "several files"},
+		{400, form, "passed", "ends before"},
+		{400, form, "--b\r\nno header\r\n\r\n" + end, "not valid"},
+		{400, "multipart/form-data", file + end, "no boundary"},
+		{400, form, part("name=f; filename=a.log\r\nContent-Transfer-Encoding: base64", "eA==") + end, "base64"},
+		{403, form, part("name=f; filename=run.bat", "echo") + end, "type bat"},
+		{413, form, part("name=f; filename=a.log", largest+"x") + end, "maximum"},
+	} {
+		if answer := upload(c.status, "", c.contentType, c.body, "refused"); !strings.Contains(answer, c.cause) {
+			t.Errorf("%.200q: %s", c.body, answer)
+		}
+	}
+	upload(200, "", form, file+end, "refused") // no refusal has used the key
+}
