@@ -230,7 +230,7 @@ func TestCheck(t *testing.T) {
 		"pool URI elsewhere":    {func(c *config.Config) { c.PoolURI = "sip:parley@elsewhere.test" }, "pool_uri"},
 		"pool URI with a param": {func(c *config.Config) { c.PoolURI = "sip:parley@contoso.test;x=y" }, "pool_uri"},
 		"level":                 {func(c *config.Config) { c.LogLevel = "loud" }, "log_level"},
-		"no client listener":    {func(c *config.Config) { c.Listen = config.Listen{Peer: c.Listen.Peer} }, "listen.sip"},
+		"no client listener":    {func(c *config.Config) { c.Listen = config.Listen{Peer: ":1"} }, "listen.sip"},
 		"no peer":               {func(c *config.Config) { c.Listen.Peer = "" }, "listen.peer"},
 		"no port":               {func(c *config.Config) { c.Listen.HTTPS = "127.0.0.1" }, "listen.https"},
 		"big port":              {func(c *config.Config) { c.Listen.HTTPS = "127.0.0.1:65536" }, "listen.https"},

@@ -3,8 +3,7 @@ package filename
 import (
 	"regexp"
 	"strings"
-
-	"parley/internal/text/userinput"
+	"unicode"
 )
 
 // NoExtension is an item of a list of extensions that matches no file.
@@ -15,7 +14,7 @@ type NoExtension struct {
 
 var (
 	mediaType = regexp.MustCompile(`^(?i:application|audio|font|image|message|model|multipart|text|video)/[^/]+$`)
-	variable  = regexp.MustCompile(`^(\$[{(]?[A-Za-z_]|%.+%$)`)
+	variable  = regexp.MustCompile(`^(\$[{(A-Z_]|%.+%$)`)
 	separator = regexp.MustCompile(`[,;|\n]`)
 )
 
@@ -43,7 +42,13 @@ func ParseExtensions(entries []string) (extensions []string, ignored []NoExtensi
 }
 
 func itemsOf(entry string) (items []string) {
-	for _, part := range separator.Split(userinput.Bare(entry), -1) {
+	dropInvisible := func(r rune) rune {
+		if invisible(r) && !unicode.IsSpace(r) {
+			return -1
+		}
+		return r
+	}
+	for _, part := range separator.Split(strings.Map(dropInvisible, entry), -1) {
 		if strings.ContainsAny(part, `/\`) { // the words of a path are no extensions
 			items = append(items, strings.TrimSpace(part))
 		} else {

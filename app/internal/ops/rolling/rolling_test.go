@@ -113,7 +113,10 @@ func TestSharesOfFullNode(t *testing.T) {
 }
 
 func TestNodeWithoutSIPGetsNoShare(t *testing.T) {
-	got := Shares([]adminapi.NodeStatus{{Node: "n1", Ready: true, Clients: 100}, {Node: "n2", Ready: true, NoSIP: true}})
+	got := Shares([]adminapi.NodeStatus{
+		{Node: "n1", Ready: true, Clients: 100},
+		{Node: "n2", Ready: true, NoSIP: true},
+	})
 	if len(got) > 0 {
 		t.Errorf("got %v", got)
 	}
