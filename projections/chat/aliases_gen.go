@@ -2003,7 +2003,8 @@ func (s *State) Reaches(group event.Principal, room event.RoomID, user event.Pri
 //
 // Rule "Unread messages": A *read marker* stores how far a user has read in a room. Later messages are unread. Without
 // a marker, unread messages begin where the user got access. Corrections, reactions and pins never count as unread. Nor
-// do imported, withdrawn, removed and expired messages. When more than 100 messages follow the read marker, and in
+// do imported, withdrawn, removed and expired messages. The web client also skips the user's own messages, and replies
+// that are shown only in their thread. When more than 100 messages follow the read marker, and in
 // [rare cases](../develop/inside-a-node.md#unread-counts), the unread count can be too high.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	return s.state.ReadUpTo(r, user)

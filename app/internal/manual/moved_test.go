@@ -44,6 +44,9 @@ func TestReleasedNamesLeadToTheirSubject(t *testing.T) {
 		if _, ok := page.Markdown(found[0].Anchor); !ok {
 			t.Errorf("%s leads to no section of %s; add it to moved.txt", pointer, page.Name)
 		}
+		if pageNamed(path.Base(earlier.page)) != nil { // such as security, which is also the full name of a page
+			continue
+		}
 		// If several pages have the short name, the command asks which one is meant.
 		if short := Find(path.Base(pointer)); len(short) == 0 || len(short) == 1 && !short[0].exists() {
 			t.Errorf("%s leads nowhere", path.Base(pointer))
