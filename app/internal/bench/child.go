@@ -49,6 +49,7 @@ type childConfig struct {
 	StandIns  bool          // the other nodes of the pool are stand-ins
 	Crowd     *company.Plan // clients to run
 	Memory    int           // GOMEMLIMIT in MiB; 0: none
+	Tuned     bool          // it collects garbage as a node does, although it runs neither a node nor clients
 }
 
 // order is a command for the child.
@@ -92,7 +93,7 @@ func childMain() int {
 		fmt.Fprintln(os.Stderr, "child:", err)
 		return exitUsage
 	}
-	if cfg.Dir != "" || cfg.Crowd != nil {
+	if cfg.Dir != "" || cfg.Crowd != nil || cfg.Tuned {
 		heap.Tune() // as `parley serve` does
 		go heap.KeepCollectionsSmooth(context.Background())
 	}

@@ -36,7 +36,8 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	}
 	defer node.kill()
 	o.progress("ldap: a bare read; profiles of the node are at http://%s/debug/pprof/", node.hello.Ops)
-	bare, err := spawn(ctx, childConfig{}, o.log)
+	// With Go's default settings, the small heap of a bare read is collected so often that it costs more than a sync.
+	bare, err := spawn(ctx, childConfig{Tuned: true}, o.log)
 	if err != nil {
 		return err
 	}
