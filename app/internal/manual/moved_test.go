@@ -75,6 +75,14 @@ func TestSiteFollowsTheMoves(t *testing.T) {
 	}
 }
 
+func TestSiteTakesTheEndOfAName(t *testing.T) {
+	for name, want := range map[string]string{"backup": "operate/backup", "approvals": "compliance/four-eyes"} {
+		if got := get(Path + "/" + name).Header().Get("Location"); got != Path+"/"+want {
+			t.Errorf("%s leads to %q, want %s", name, got, want)
+		}
+	}
+}
+
 func TestNoMoveHidesAPageOrSection(t *testing.T) {
 	for _, m := range moves() {
 		page := pageNamed(m.from.page)

@@ -84,8 +84,17 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	case isPicture("docs/" + name):
 		servePicture(w, r, "docs/"+name)
 	default:
-		serveView(w, r, view{Title: "No such page", NotFound: true})
+		serveOtherName(w, r, name)
 	}
+}
+
+// serveOtherName redirects the end of a page's name, as `parley manual` accepts it, to that page.
+func serveOtherName(w http.ResponseWriter, r *http.Request, name string) {
+	if found := Find(name); len(found) == 1 && !strings.ContainsAny(name, "./") {
+		http.Redirect(w, r, found[0].Page.URL(), http.StatusFound)
+		return
+	}
+	serveView(w, r, view{Title: "No such page", NotFound: true})
 }
 
 // viewOf shows a page that was asked for under its present name or an earlier one.
