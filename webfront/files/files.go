@@ -20,6 +20,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -197,25 +198,48 @@ func diskError(err error) error {
 	return nil
 }
 
-// Spool receives at most limit bytes of a file whose size is not known yet. Meanwhile the file counts as an unfinished
-// upload of the user. It is not stored: it is gone when the caller closes it. An error of body is returned unchanged.
-func (s *Service) Spool(user event.Principal, body io.Reader, limit uint64) (content *os.File, size uint64, err error) {
+// Spool receives at most limit bytes of a file whose size is not known yet. The file is not stored. It counts as an
+// unfinished upload of the user until the caller closes it, and is then gone. An error of body is returned unchanged.
+func (s *Service) Spool(user event.Principal, body io.Reader, limit uint64) (
+	content io.ReadCloser, size uint64, err error,
+) {
 	k := Key{User: user, Name: rand.Text()}
 	u, err := s.upload(k, limit)
 	if err != nil {
 		return nil, 0, err
 	}
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	defer s.forget(k, u)
+	u.mu.Lock() // until the release, so that the upload does not expire while its file is open
+	release := sync.OnceFunc(func() {
+		defer u.mu.Unlock()
+		s.forget(k, u)
+	})
+	defer func() {
+		if content == nil {
+			release()
+		}
+	}()
 	if u.w == nil {
 		return nil, 0, errEnded
 	}
 	if _, err := io.Copy(u.w, io.LimitReader(body, int64(limit))); err != nil {
 		return nil, 0, cmp.Or(diskError(err), err)
 	}
-	content, err = u.w.Open()
-	return content, u.w.Size(), err
+	file, err := u.w.Open()
+	if err != nil {
+		return nil, 0, err
+	}
+	return spooledFile{file, release}, u.w.Size(), nil
+}
+
+// spooledFile holds a slot among the unfinished uploads of a user until it is closed.
+type spooledFile struct {
+	io.ReadCloser
+	release func()
+}
+
+func (f spooledFile) Close() error {
+	defer f.release()
+	return f.ReadCloser.Close()
 }
 
 // Received returns how many bytes of an upload are on this node. It does not wait for a piece that is under way.

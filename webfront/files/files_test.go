@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -585,5 +586,34 @@ func TestNodeWithADamagedCopyHasAnswered(t *testing.T) {
 		if _, err := p.nodes["n1"].Content(t.Context(), &event.FileUploaded{SHA256: sum[:]}); !isUnreachable(err) {
 			t.Errorf("n3 is silent: %t; an archive gets %v", silent, err)
 		}
+	}
+}
+
+func TestSpooledFileCountsUntilItIsClosed(t *testing.T) {
+	s := newPool(t, nil).nodes["n1"]
+	const user = "sip:bot@example.test"
+	if _, _, err := s.Spool(user, iotest.ErrReader(io.ErrClosedPipe), 9); !errors.Is(err, io.ErrClosedPipe) {
+		t.Fatalf("a broken body: %v", err)
+	}
+	var open []io.ReadCloser
+	for range maxUploads {
+		content, size, err := s.Spool(user, strings.NewReader("passed"), 9)
+		if err != nil || size != 6 {
+			t.Fatalf("after %d files: %d bytes, %v", len(open), size, err)
+		}
+		open = append(open, content)
+	}
+	s.forgetOld(time.Now().Add(2 * patience))
+	if _, _, err := s.Spool(user, strings.NewReader("x"), 9); !errors.Is(err, chat.ErrUnavailable) {
+		t.Errorf("one file more than the maximum: %v", err)
+	}
+	for _, content := range open {
+		got, err := io.ReadAll(content)
+		if err := errors.Join(err, content.Close()); err != nil || string(got) != "passed" {
+			t.Errorf("the file contains %q, %v", got, err)
+		}
+	}
+	if len(s.uploads) != 0 {
+		t.Errorf("%d closed files still count", len(s.uploads))
 	}
 }
