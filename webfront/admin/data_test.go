@@ -57,6 +57,13 @@ func TestDataImport(t *testing.T) {
 	if r.LastMessage == 0 {
 		t.Errorf("%+v", r)
 	}
+	want[transfer.Result](f, 200, "POST", "/data/import?what_if=true", all, "Content-Type", "multipart/form-data")
+	for _, form := range []string{"multipart/form-data; boundary=b", "multipart/form-data"} {
+		p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", "--b\r\n\r\n"+all, "Content-Type", form)
+		if !strings.Contains(p.Detail, "takes no form") {
+			t.Errorf("%s: %+v", form, p)
+		}
+	}
 	for name, b := range map[string]string{"nothing": "", "something else": `{"rows":[]}`, "cut": all[:len(all)/2], "altered": strings.Replace(all, "Lobby", "Hobby", 1)} {
 		if p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", b); !strings.Contains(p.Detail, "damaged") {
 			t.Errorf("%s: %+v", name, p)
