@@ -13,7 +13,9 @@ import (
 	"strings"
 
 	"parley/internal/front/answer"
+	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/files"
 	"parley/webfront/internal/hook"
 )
 
@@ -32,13 +34,46 @@ func (c *call) botUpload() error {
 
 // uploadBody receives the body as a whole file.
 func (c *call) uploadBody(name string) error {
-	name, err := hook.Decode([]byte(name), "")
+	name, err := decodeFileName(name)
 	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "the name of the file is not UTF-8")
+		return err
 	}
+	return c.uploadNamed(name)
+}
+
+// uploadNamed is uploadBody for a name that is decoded.
+func (c *call) uploadNamed(name string) error {
 	c.r.URL.RawQuery = url.Values{"name": {name}, "size": {strconv.FormatInt(c.r.ContentLength, 10)}}.Encode()
 	c.r.SetPathValue("key", cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text()))
 	return c.upload()
+}
+
+func decodeFileName(name string) (string, error) {
+	name, err := hook.Decode([]byte(name), "")
+	if err != nil {
+		return "", chat.Refuse(chat.CodeInvalid, "the name of the file is not UTF-8")
+	}
+	return name, nil
+}
+
+// checkRightToUpload refuses a user who may upload no file to a room. A request with a used Idempotency-Key passes,
+// because a repetition gets the first answer even if the right has ended since.
+func (c *call) checkRightToUpload(room event.RoomID) error {
+	if key := c.r.Header.Get("Idempotency-Key"); key != "" {
+		// The name and the size are not known yet, so a used key may look like that of another request.
+		origin := uploadOrigin(files.Key{User: c.device.user, Room: room, Name: key}, "", 0)
+		_, isRepeated, err := c.front.cfg.Pool.State().Took(&origin, &chat.UploadFile{})
+		if isRepeated || errors.Is(err, chat.ErrConflict) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := c.attendRoom(room); err != nil {
+		return err
+	}
+	return c.front.cfg.Pool.State().MayUpload(room, c.device.user, 0)
 }
 
 // uploadForm receives the file of a form. Only the end of the form reveals the file's size and further parts, so the
@@ -48,11 +83,15 @@ func (c *call) uploadForm(name, boundary string) error {
 	if store == nil {
 		return errNoFileStore
 	}
-	if _, err := c.room(); err != nil {
+	room, err := c.room()
+	if err != nil {
 		return err
 	}
 	if boundary == "" {
 		return refuseForm("the header Content-Type says multipart/form-data, but names no boundary")
+	}
+	if err := c.checkRightToUpload(room.ID); err != nil {
+		return err
 	}
 	maxKB := c.front.cfg.Pool.State().Limits().MaxFileSizeKB
 	maxSize := maxKB << 10
@@ -61,6 +100,13 @@ func (c *call) uploadForm(name, boundary string) error {
 	form := multipart.NewReader(io.MultiReader(body, strings.NewReader("\r\n\r\n")), boundary)
 	part, err := firstFile(form)
 	if err != nil {
+		return err
+	}
+	name, err = decodeFileName(cmp.Or(name, part.FileName()))
+	if err != nil {
+		return err
+	}
+	if err := store.CheckName(name); err != nil {
 		return err
 	}
 	content, size, err := store.Spool(c.device.user, formPart{part}, maxSize+1)
@@ -77,7 +123,7 @@ func (c *call) uploadForm(name, boundary string) error {
 	c.r = c.r.Clone(c.r.Context()) // the server still needs the original body
 	c.r.Body, c.r.ContentLength = content, int64(size)
 	c.r.Header.Del("Content-Type")
-	return c.uploadBody(cmp.Or(name, part.FileName()))
+	return c.uploadNamed(name)
 }
 
 // firstFile returns the first part of a form, which must be a file.

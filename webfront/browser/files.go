@@ -86,9 +86,9 @@ func (c *call) upload() error {
 		return err
 	}
 	name = filename.Clean(name)
-	sum := sha256.Sum256([]byte("file " + string(k.User) + " " + string(k.Room) + " " + k.Name))
-	id := event.CommandID(sum[:16])
-	c.key = chat.NewKey([]string{"file", string(k.User), k.Name}, string(k.Room), name, strconv.FormatUint(size, 10))
+	origin := uploadOrigin(k, name, size)
+	id := origin.ID
+	c.key = origin.Key
 	first, again, err := c.earlier(id, &chat.UploadFile{})
 	if err != nil {
 		return err
@@ -135,6 +135,13 @@ func (c *call) upload() error {
 	}
 	return answer.JSON(c.w, http.StatusOK, Upload{Received: have, File: &File{ID: out.Result.File, Name: name, Size: size, Type: done.Kind.Type,
 		Width: done.Kind.Width, Height: done.Kind.Height}})
+}
+
+// uploadOrigin returns the id and the key by which the pool recognises a repeated upload.
+func uploadOrigin(k files.Key, name string, size uint64) chat.Origin {
+	sum := sha256.Sum256([]byte("file " + string(k.User) + " " + string(k.Room) + " " + k.Name))
+	key := chat.NewKey([]string{"file", string(k.User), k.Name}, string(k.Room), name, strconv.FormatUint(size, 10))
+	return chat.Origin{ID: event.CommandID(sum[:16]), Key: key}
 }
 
 // download sends a file. A picture in the conversation (show) may be a small version, unless show=whole. With

@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"net/http/cookiejar"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"parley/app/internal/config"
+	"parley/projections/chat"
 	"parley/webfront/browser"
 )
 
@@ -53,6 +55,10 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		{"", form, part(`name=f; filename="C:\\logs\\empty.log"`, "") + end, "empty.log", ""},
 		{"", form, part("name=f; filename=largest.log", largest) + end, "largest.log", largest},
 		{"?name=a.mht", "multipart/related; boundary=b", file + end, "a.mht", file + end},
+		{"?name=plain.log", "multipart/form-data", "- passed", "plain.log", "- passed"},
+		{"?name=short.log", "multipart/form-data", "-", "short.log", "-"},
+		{"", "multipart/form-data; boundary====1===; charset=utf-8",
+			strings.ReplaceAll(file+end, "--b", "--===1==="), "a.log", "passed"},
 		{"?name=a.eml", "message/rfc822", file + end, "a.eml", file + end},
 	} {
 		var got browser.Upload
@@ -66,7 +72,8 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		}
 	}
 
-	if first := upload(200, "", form, file+end, "k"); upload(200, "", form, file+end, "k") != first {
+	first := upload(200, "", form, file+end, "k")
+	if upload(200, "", form, file+end, "k") != first {
 		t.Error("a repeated form is stored again")
 	}
 	upload(409, "", form, part("name=file; filename=a.log", "failed")+end, "k")
@@ -87,6 +94,7 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		{400, "multipart/form-data", file + end, "no boundary"},
 		{400, form, part("name=f; filename=a.log\r\nContent-Transfer-Encoding: base64", "eA==") + end, "base64"},
 		{403, form, part("name=f; filename=run.bat", "echo") + end, "type bat"},
+		{403, form, part("name=f; filename=run.bat", "cut off"), "type bat"}, // before the form's end is missed
 		{413, form, part("name=f; filename=a.log", largest+"x") + end, "maximum"},
 	} {
 		if answer := upload(c.status, "", c.contentType, c.body, "refused"); !strings.Contains(answer, c.cause) {
@@ -94,4 +102,37 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		}
 	}
 	upload(200, "", form, file+end, "refused") // no refusal has used the key
+
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	client.client.Jar = jar
+	client.want(200, "POST", browser.Prefix+"/session", `{"address":"alice","password":"parley"}`)
+	lobby, _ := x.nodes[0].views.State().RoomByName("Lobby")
+	piece := browser.Prefix + "/rooms/" + string(lobby.ID) + "/files/key?name=a.log&size=6"
+	send := func(status int, method, path, contentType, body string) string {
+		t.Helper()
+		return client.want(status, method, path, body, "Sec-Fetch-Site", "same-origin", "Content-Type", contentType,
+			"Parley-User", "alice@"+x.cfg[0].Domain)
+	}
+	for method, path := range map[string]string{"POST": piece, "PUT": browser.Prefix + "/me/picture"} {
+		for _, contentType := range []string{form, "multipart/form-data", "multipart/form-data; boundary==b="} {
+			if answer := send(400, method, path, contentType, file+end); !strings.Contains(answer, "takes no form") {
+				t.Errorf("%s as %s: %s", path, contentType, answer)
+			}
+		}
+	}
+	if answer := send(200, "POST", piece, "multipart/form-data", "passed"); !strings.Contains(answer, `"received":6`) {
+		t.Errorf("a plain file with the type of a form: %s", answer)
+	}
+
+	client.client.Jar = nil
+	lobby.Info.ReadOnly = true
+	client.do(&chat.ChangeRoom{ID: lobby.ID, Info: lobby.Info, Revision: lobby.Revision})
+	upload(403, "", form, file, "new") // before the form's end is missed
+	upload(403, "", form, file, "")
+	if again := upload(200, "", form, file+end, "k"); again != first {
+		t.Errorf("the repetition in an archived room gets %s, want %s", again, first)
+	}
 }
