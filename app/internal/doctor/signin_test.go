@@ -54,18 +54,42 @@ func TestSignInFindings(t *testing.T) {
 }
 
 func TestNodesWithoutSIP(t *testing.T) {
-	for want, other := range map[string]adminapi.NodeStatus{
-		"":                           {NoSIP: true},
-		"device-password require":    {},
-		"no active server has a SIP": {Idle: true},
+	web, idle := adminapi.NodeStatus{NoSIP: true}, adminapi.NodeStatus{Idle: true}
+	down := adminapi.NodeStatus{State: adminapi.StateDown}
+	const onlyIdle = "every node that is up and has a SIP listener is idle"
+	for _, c := range []struct {
+		nodes []adminapi.NodeStatus
+		want  string
+	}{
+		{[]adminapi.NodeStatus{web, web}, ""},
+		{[]adminapi.NodeStatus{web, down}, ""},
+		{[]adminapi.NodeStatus{web, {}}, "device-password require"},
+		{[]adminapi.NodeStatus{web, idle}, onlyIdle},
+		{[]adminapi.NodeStatus{web, idle, down}, onlyIdle},
+		{[]adminapi.NodeStatus{idle, down}, onlyIdle},
+		{[]adminapi.NodeStatus{{Idle: true, NoSIP: true}, down}, ""},
 	} {
-		facts := Facts{Nodes: []adminapi.NodeStatus{{NoSIP: true}, other},
+		facts := Facts{Nodes: c.nodes,
 			FactorRule: &adminapi.FactorRule{Required: true}, SignIn: SignInFacts{DeviceRule: &adminapi.DeviceRule{}}}
 		var found findings
 		devicePasswords(facts, &found)
 		sipServers(facts, &found)
-		if want == "" && len(found) > 0 || want != "" && !strings.Contains(found[len(found)-1].Text, want) {
-			t.Errorf("beside %+v: %v", other, found)
+		if c.want == "" && len(found) > 0 || !strings.Contains(fmt.Sprint(found), c.want) {
+			t.Errorf("%+v: %v, want %q", c.nodes, found, c.want)
 		}
+	}
+	idle.Problems = []string{"active-servers: no SIP client can sign in"}
+	var found findings
+	sipServers(Facts{Nodes: []adminapi.NodeStatus{idle, down}}, &found)
+	if len(found) > 0 {
+		t.Errorf("the health check is repeated: %v", found)
+	}
+}
+
+func TestSiteLossSaysNothingOfSIPIfOnlyADownNodeMightHaveIt(t *testing.T) {
+	web := adminapi.NodeStatus{Site: "a", Vote: adminapi.VoteYes, NoSIP: true}
+	losses := Losses([]adminapi.NodeStatus{web, web, {Site: "b", Vote: adminapi.VoteYes, State: adminapi.StateDown}})
+	if len(losses) != 2 || !strings.HasSuffix(losses[1].Text, "the pool goes on") {
+		t.Errorf("%+v", losses)
 	}
 }

@@ -6,23 +6,28 @@ import (
 	"parley/internal/admin/adminapi"
 )
 
-// lackSIP reports whether all of some nodes say that they have no SIP listener.
+// isUp reports whether a node has answered. Only then does its status show whether it has a SIP listener.
+func isUp(n adminapi.NodeStatus) bool { return n.State != adminapi.StateDown }
+
+// hasSIP reports whether a node is up and has a SIP listener.
+func hasSIP(n adminapi.NodeStatus) bool { return isUp(n) && !n.NoSIP }
+
+// lackSIP reports whether at least one of the nodes is up, and none that is up has a SIP listener.
 func lackSIP(nodes []adminapi.NodeStatus) bool {
-	return len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return !n.NoSIP })
+	return slices.ContainsFunc(nodes, isUp) && !slices.ContainsFunc(nodes, hasSIP)
 }
 
-// acceptsSIP reports whether a node is meant to accept new SIP clients.
-func acceptsSIP(n adminapi.NodeStatus) bool { return !n.Idle && !n.NoSIP }
+// acceptsSIP reports whether a node is up and meant to accept new SIP clients.
+func acceptsSIP(n adminapi.NodeStatus) bool { return hasSIP(n) && !n.Idle }
 
-// sipServers finds a pool in which only idle nodes have SIP. No health check sees that, because a node does not know
-// the listeners of the others.
+// sipServers finds a pool in which, of the nodes that are up, only idle ones have SIP. The health check active-servers
+// misses that while an active server without SIP is up, because a node does not know the listeners of the others.
 func sipServers(f Facts, out *findings) {
-	isActiveWithoutSIP := func(n adminapi.NodeStatus) bool { return !n.Idle && n.NoSIP }
-	if lackSIP(f.Nodes) || slices.ContainsFunc(f.Nodes, acceptsSIP) {
-		return
+	if slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports("active-servers") }) {
+		return // the finding of health says the same
 	}
-	if slices.ContainsFunc(f.Nodes, isActiveWithoutSIP) {
-		out.bad("sign-in", "", "no SIP client can sign in, because no active server has a SIP listener; "+
-			"make a node with SIP active with `parley pool servers set`")
+	if slices.ContainsFunc(f.Nodes, hasSIP) && !slices.ContainsFunc(f.Nodes, acceptsSIP) {
+		out.bad("sign-in", "", "no SIP client can sign in, because every node that is up and has a SIP listener "+
+			"is idle; make such a node active with `parley pool servers set`")
 	}
 }
