@@ -259,5 +259,9 @@ func TestSlackFillsAGeneralThatWasOnlyTriedOut(t *testing.T) {
 		if isDoubled == isFilled || res.Added != 1 || again.Events != 0 || tells(res, "already chat", "") == isFilled {
 			t.Errorf("after %d messages: %+v, and then %+v", messages, res, again)
 		}
+		if tells(res, "its few messages. These people can READ ITS HISTORY", "general: ") != isFilled ||
+			tells(res, "empty room", "") {
+			t.Errorf("the notes after %d messages: %+v", messages, res.Notes)
+		}
 	}
 }

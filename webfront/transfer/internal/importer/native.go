@@ -77,7 +77,8 @@ func isWholeDirectMessage(v *exportformat.Room) bool {
 }
 
 // archiveIfDeserted archives the room of a direct message in which nobody is left to talk to: the others have left, are
-// apps, or never existed. A room that the pool has is archived only by --overwrite.
+// apps, or never existed. A room that the pool has is archived only by --overwrite. A row that became a direct
+// conversation does not get here, even with --overwrite: that conversation stays open, and shows "Has left".
 func (p *pass) archiveIfDeserted(s *chat.State, v *exportformat.Room) {
 	isDirect := strings.HasPrefix(v.Name, holds.DirectPrefix) && v.Privacy == event.PrivacySecret
 	room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID))
