@@ -107,7 +107,7 @@ func (a *app) sayConverted(res *convert.Result) error {
 	counts("left out", res.LeftOut)
 	counts("changed", res.Changed)
 	for _, t := range res.Totals {
-		say("%s", exportfile.Sum(t))
+		say("%s", exportfile.Sum(t, false))
 	}
 	if res.Contents != nil {
 		for _, line := range exportfile.ContentSums(res.Contents, res.FilesOfOtherSize()) {

@@ -262,7 +262,7 @@ func (a *app) sayImported(res transfer.Result) error {
 		a.Say("%s", plain.Line(exportfile.Sentence(n)))
 	}
 	for _, t := range res.Totals {
-		a.Say("%s", plain.Line(exportfile.Sum(t)))
+		a.Say("%s", plain.Line(exportfile.Sum(t, res.DryRun)))
 	}
 	a.sayRooms(res)
 	return nil

@@ -96,7 +96,9 @@ func TestOutputOfTheProof(t *testing.T) {
 	}
 	faulty := withoutWord(t, in("slack.jsonl"), "not")
 	const sum = "words: 3 in the source = 2 present + 0 left out"
-	has(load(shell.ExitFailed, faulty, "--what-if"), sum, "what if: ", "to be imported; in the file MISSING: words 1,")
+	has(load(shell.ExitFailed, faulty, "--what-if"), sum, "what if: ", "to be imported; in the file MISSING: words 1,",
+		"total: message 1 in the source = 1 to be imported + 0 left out")
+	has(text(t, in("report.html")), "<th>To be imported</th>")
 	has(load(shell.ExitFailed, faulty), total, sum,
 		"MISSING: words 1,", `1709283600000100 in desk: "not"`, "0 of 1 rooms")
 	has(text(t, in("report.html")), "Failed", "<h2>Totals</h2>", "1 MISSING", "in desk: &#34;not&#34;")

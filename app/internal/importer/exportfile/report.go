@@ -35,10 +35,14 @@ func Sentence(n exportformat.Note) string {
 	return text
 }
 
-// Sum returns a total for people.
-func Sum(t exportformat.Total) string {
-	return fmt.Sprintf("total: %s %d in the source = %d imported + %d left out",
-		t.What, t.Source, t.Imported, t.Skipped)
+// Sum returns a total for people. A preview has imported nothing yet.
+func Sum(t exportformat.Total, isPreview bool) string {
+	imported := "imported"
+	if isPreview {
+		imported = "to be imported"
+	}
+	return fmt.Sprintf("total: %s %d in the source = %d %s + %d left out",
+		t.What, t.Source, t.Imported, imported, t.Skipped)
 }
 
 // ContentSums says what has become of the words, code and files of the source, or that they were not compared.
@@ -110,11 +114,15 @@ func Verdict(r exportformat.Comparison, isPreview bool) (text string) {
 	default:
 		text = "equal"
 	}
+	byConverter := r.Found - r.Source.Messages
+	if byImport := leftOut(r.Notes) - byConverter; isPreview && r.Missing+r.Doubled > 0 && byImport > 0 {
+		text += fmt.Sprintf("; %d left out", byImport)
+	}
 	if r.Missing+r.Doubled > 0 && lacksContent(r) {
 		text += "; in the file " + missingContent(r.Contents)
 	}
-	if n := r.Found - r.Source.Messages; n > 0 {
-		text += fmt.Sprintf("; the converter left %d of %d out", n, r.Found)
+	if byConverter > 0 {
+		text += fmt.Sprintf("; the converter left %d of %d out", byConverter, r.Found)
 	}
 	return text
 }
@@ -188,7 +196,8 @@ code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</
 {{range $kind := .Kinds}}{{with index $.Counts $kind}}<tr><td>{{$kind}}</td><td>{{.}}</td></tr>
 {{end}}{{end}}</table>
 {{with .Totals}}<h2>Totals</h2>
-<table><tr><th>What</th><th>In the source</th><th>Imported</th><th>Left out</th></tr>
+<table><tr><th>What</th><th>In the source</th>
+{{- "" -}}<th>{{if $.DryRun}}To be imported{{else}}Imported{{end}}</th><th>Left out</th></tr>
 {{range .}}<tr><td>{{.What}}</td><td>{{.Source}}</td><td>{{.Imported}}</td><td>{{.Skipped}}</td></tr>
 {{end}}</table>{{end}}
 {{with .Notes}}<h2>Left out or changed</h2>
