@@ -64,3 +64,17 @@ func TestBlockedExtensionsHaveOneSpellingOrAWarning(t *testing.T) {
 		t.Errorf("the warnings are %q", warnings)
 	}
 }
+
+func TestBlockedFileNameGetsAWarningAndStaysAnExtension(t *testing.T) {
+	c, err := loadWithVariable(t, "PARLEY_FILES_BLOCKED=setup.exe,TAR.gz,.d.ts,*.user.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := c.Values()["files.blocked"], `[d.ts, setup.exe, tar.gz, user.js]`; got != want {
+		t.Errorf("the setting is %s, want %s", got, want)
+	}
+	warnings := c.Warnings(time.Now())
+	if len(warnings) != 1 || !strings.HasPrefix(warnings[0], "files.blocked: `setup.exe` does not block a file of") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}

@@ -41,6 +41,20 @@ func ParseExtensions(entries []string) (extensions []string, ignored []NoExtensi
 	return extensions, ignored
 }
 
+// LikeFileNames returns the items of such a list that look like the name of a file, as setup.exe does. ParseExtensions
+// takes them for extensions, so they match old.setup.exe, but not setup.exe.
+func LikeFileNames(entries []string) (names []string) {
+	for _, entry := range entries {
+		for _, item := range itemsOf(entry) {
+			isArchive := strings.HasPrefix(strings.ToLower(item), "tar.")
+			if strings.Contains(item, ".") && !isArchive && whyNoExtension(item) == "" { // not .d.ts or *.d.ts
+				names = append(names, item)
+			}
+		}
+	}
+	return names
+}
+
 func itemsOf(entry string) (items []string) {
 	dropInvisible := func(r rune) rune {
 		if invisible(r) && !unicode.IsSpace(r) {
