@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -160,8 +161,14 @@ func (a *runner) welcome(p *pooldir.Pool, configs []config.Config, chatter bool)
 			c.Listen.Ops)
 	}
 	a.Say("")
-	a.Say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
-	for _, command := range []string{"pool status", "room get", "log tail", "test message"} {
+	commands := []string{"pool status", "room get", "log tail"}
+	if c.HasSIP() {
+		a.Say("Try: sign in with a SIP client at %s as alice@%s", cmp.Or(c.Listen.SIP, c.Listen.SIPS), c.Domain)
+		commands = append(commands, "test message")
+	} else {
+		a.Say("Try: sign in to the chat as alice@%s", c.Domain)
+	}
+	for _, command := range commands {
 		a.Say("     %s --dir %s %s", programName(), p.Dir, command)
 	}
 	a.Say("Ctrl-C stops; the next start continues here.")

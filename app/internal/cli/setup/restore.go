@@ -16,6 +16,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
 	"parley/internal/storage/destination"
+	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -176,11 +177,16 @@ func (p *plan) stepsToDo(r backup.Restored, newPassphrase bool) []string {
 	if p.trial { // finding the other steps writes into the archives
 		return toDo
 	}
-	if !p.pool.NoSIP {
-		toDo = append(toDo, "This server accepts SIP clients. If the old server did not, remove listen.sip and "+
-			"listen.sips from "+p.file(pooldir.ConfigFile)+".")
+	return slices.Concat(toDo, p.stepsForSIP(r.State), p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
+}
+
+// stepsForSIP warns if the restored server may have more listeners than the old one. Before 0.7, all servers had SIP.
+func (p *plan) stepsForSIP(restored *chat.State) []string {
+	if p.pool.NoSIP || !restored.Uses(event.Format07) {
+		return nil
 	}
-	return slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
+	return []string{"This server accepts SIP clients. If the old server did not, remove listen.sip and " +
+		"listen.sips from " + p.file(pooldir.ConfigFile) + "."}
 }
 
 // reportRestore prints what was restored, and what remains to do.
