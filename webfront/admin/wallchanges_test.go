@@ -267,6 +267,25 @@ func TestCategoryDoesNotCountHiddenRooms(t *testing.T) {
 	}
 }
 
+func TestWarningOfTheOnlyManagerDoesNotCountHiddenRooms(t *testing.T) {
+	f := newSecretFirm(t)
+	f.must("POST", "/users", `{"user":"max"}`)
+	f.must("PATCH", "/rooms/"+string(f.room), `{"managers":{"set":["max"]}}`)
+	warnings := func(caller []string) string {
+		w := f.do("DELETE", "/users/max?what_if=true", "", caller...)
+		if w.Code != 200 {
+			t.Fatalf("%d %s", w.Code, w.Body)
+		}
+		return strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+	}
+	if got := warnings(f.neutral); !strings.Contains(got, "only manager: 1.") {
+		t.Errorf("on no side of the barrier: %q", got)
+	}
+	if got := warnings(f.research); strings.Contains(got, "only manager") {
+		t.Errorf("across the barrier: %q", got)
+	}
+}
+
 func TestWarningOfSuspendedBotTokens(t *testing.T) {
 	f := newFirm(t, "ann", "ben", "rita")
 	f.group("Banking", "ann")
