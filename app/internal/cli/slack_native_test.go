@@ -232,3 +232,43 @@ func TestRepeatedSlackImportKeepsWhatWasDoneSince(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldsOnPeopleWithoutAccountAreListed(t *testing.T) {
+	t.Parallel()
+	m := newSlackMove(t)
+	m.export["D3/2024-03-02.json"] = `[{"user":"U4","ts":"1709370000.000100","text":"bye"}]`
+	m.move()
+	m.run("user", "new", "gone")
+	m.run("user", "rm", "gone", "--force")
+	run := func(args ...string) (stdout, warnings string) {
+		t.Helper()
+		var out, errs strings.Builder
+		a := newApp(&out, &errs, "HOME="+t.TempDir())
+		if code := a.run(t.Context(), append([]string{"--dir", m.dir}, args...)); code != 0 {
+			t.Fatalf("%q: exit code %d\n%s", args, code, errs.String())
+		}
+		return out.String(), errs.String()
+	}
+	for hold, users := range map[string]string{"leaver": "pat", "both": "alice,pat", "removed": "gone", "typo": "pta"} {
+		_, warnings := run("hold", "set", hold, "--reason", "x", "--user", users)
+		if strings.Contains(warnings, "check the spelling") != (hold == "typo") {
+			t.Errorf("a hold on %s warns: %s", users, warnings)
+		}
+	}
+	for user, want := range map[string]string{
+		"pat": "both leaver", "alice": "both", "gone": "removed", "pta": "typo", "bob": "",
+	} {
+		list, warnings := run("hold", "list", "--user", user, "--json")
+		var names []string
+		for line := range strings.Lines(list) {
+			var listed struct{ Hold string }
+			if err := json.Unmarshal([]byte(line), &listed); err != nil {
+				t.Fatal(err, line)
+			}
+			names = append(names, listed.Hold)
+		}
+		if strings.Join(names, " ") != want || user == "pat" && strings.Contains(warnings, "holds on others") {
+			t.Errorf("the holds of %s are %q, want %q; warnings: %s", user, names, want, warnings)
+		}
+	}
+}

@@ -77,6 +77,19 @@ func (h *Holds) HasCustodian(name string, address event.Principal, at event.Time
 	return active && f.has(address, at)
 }
 
+// HasCustodianAmong reports whether an active hold names somebody who had an address during one of some tenures.
+func (h *Holds) HasCustodianAmong(name string, tenures event.Tenures) bool {
+	f, active := h.found.Get(name)
+	return active && slices.ContainsFunc(tenures, f.overlaps)
+}
+
+// overlaps reports whether an address stood for one of the people at any time of a tenure.
+func (f *found) overlaps(t event.Tenure) bool {
+	// Of two periods that overlap, one contains the start of the other.
+	startsWithin := func(held event.Tenure) bool { return event.Tenures{t}.Has(held.Address, held.From) }
+	return f.has(t.Address, t.From) || slices.ContainsFunc(f.timed, startsWithin)
+}
+
 func (h *Holds) find(b *people.Book, r *Hold) {
 	all := r.People(b)
 	f := &found{addresses: slices.Concat(all.Addresses(), r.Info.Authors)}

@@ -36,13 +36,7 @@ func (s *State) HoldsOf(address event.Principal) []holds.Hold {
 	var naming []holds.Hold
 	tenures := s.PeopleTable.Find(address)
 	for hold := range s.HoldTable.All() {
-		names := func(t event.Tenure) bool {
-			if t.To == 0 {
-				return s.HoldTable.HasCustodian(hold.Name, t.Address, s.At()+1)
-			}
-			return s.HoldTable.HasCustodian(hold.Name, t.Address, t.To)
-		}
-		if slices.ContainsFunc(tenures, names) {
+		if s.HoldTable.HasCustodianAmong(hold.Name, tenures) {
 			naming = append(naming, hold)
 		}
 	}

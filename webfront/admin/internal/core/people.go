@@ -64,12 +64,13 @@ func AddWarnings(w http.ResponseWriter, texts []string) {
 	}
 }
 
-// WarnOfStrangers names the first of some authors that has no account. That may be a misspelt name, but also a person who has left, or
-// whose messages are yet to be imported.
+// WarnOfStrangers names the first of some authors whose address the pool does not know. That may be a misspelt name,
+// but also a person whose messages are yet to be imported. The pool knows the addresses of people who have left.
 func WarnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Principal) {
 	for _, p := range authors {
-		if _, ok := s.User(p); !ok && !p.Parked() && strings.HasPrefix(string(p), "sip:") {
-			w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("%+q has no account in this pool; check the spelling", p.Address()))
+		if len(s.People().Owners(p)) == 0 && !p.Parked() && strings.HasPrefix(string(p), "sip:") {
+			w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("%+q has no account in this pool; check the spelling, "+
+				"unless you mean an author of imported messages", p.Address()))
 			return
 		}
 	}
