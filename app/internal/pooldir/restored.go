@@ -14,6 +14,9 @@ import (
 type Carried struct {
 	Taken []string
 	Left  []string // the configuration files have these as comments
+
+	// AcceptsSIP says that the new nodes listen for SIP clients. A backup does not say whether the old ones did.
+	AcceptsSIP bool
 }
 
 // wholeSections are the sections whose keys work only together.
@@ -41,6 +44,7 @@ func (p *Pool) TakeSettings(old config.Settings, now time.Time) (c Carried, err 
 	if err != nil {
 		return c, err
 	}
+	c.AcceptsSIP = fresh.HasSIP()
 	var taken, left []string
 	for _, group := range groupsToRestore(old, &fresh) {
 		isUsable := isPortable(old, group)

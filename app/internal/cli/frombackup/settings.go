@@ -25,6 +25,10 @@ func SettingsToDo(r backup.Restored, where string) (steps []string) {
 		steps = append(steps, fmt.Sprintf("These settings were NOT carried over, because they need files, secrets or "+
 			"services of the old pool: %s. %s", strings.Join(s.Left, ", "), advice))
 	}
+	if s.AcceptsSIP {
+		steps = append(steps, "The listeners (section listen) were NOT carried over, so SIP ports are open. "+
+			"If the old pool had no SIP, remove listen.sip and listen.sips from "+where+".")
+	}
 	if slices.Contains(s.Taken, "oidc.only") {
 		steps = append(steps, "oidc.only stays in force, so no person can sign in until you complete the section oidc "+
 			"in "+where+". If you remove the key instead, the passwords and tokens of leavers work again.")
