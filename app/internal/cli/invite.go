@@ -213,7 +213,16 @@ func (u *userInvite) printInvitees(people []adminapi.Invitee, whatIf bool) {
 			case person.MailTo != "":
 				outcome = "sent to " + person.MailTo
 			}
-			row(person.User.Address(), cmp.Or(person.Name, "-"), person.Status, outcome)
+			row(person.User.Address(), cmp.Or(person.Name, "-"), statusForPeople(person.Status), outcome)
 		}
 	})
+}
+
+// statusForPeople returns the word that the table has for a status. "again" would suggest an earlier invitation, which
+// an imported account has never had.
+func statusForPeople(status string) string {
+	if status == adminapi.InviteeAgain {
+		return "existing"
+	}
+	return status
 }

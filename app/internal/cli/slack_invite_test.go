@@ -24,6 +24,9 @@ func TestInviteAfterSlackImport(t *testing.T) {
 			{"user":"U6","ts":"1709283601.000100","text":"bye"}]`,
 	}
 	m.move()
+	if table := m.run("user", "invite", "--without-password", "--what-if"); !strings.Contains(table, " existing ") {
+		t.Errorf("somebody who was never invited is shown as:\n%s", table)
+	}
 	m.run("user", "enable", "guest")
 	m.run("user", "enable", "roomless")
 	for _, change := range [][]string{
