@@ -3,6 +3,7 @@ package browser
 import (
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
@@ -199,6 +200,9 @@ func (c *call) botMessage() (*Post, error) {
 		Markup:      c.r.URL.Query().Get("markup"),
 		Webhook:     isWebhook(c.r),
 	})
+	if errors.Is(err, hook.ErrFileInForm) {
+		return nil, chat.Refuse(chat.CodeInvalid, "%v; %s", err, c.uploadAdvice())
+	}
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
@@ -218,6 +222,18 @@ func (c *call) botMessage() (*Post, error) {
 		in.Key, in.field = header, got.Key
 	}
 	return in, nil
+}
+
+// uploadAdvice names the routes with which the token of a request can share a file.
+func (c *call) uploadAdvice() string {
+	const advice = "upload each one first, with POST " + BotPrefix
+	switch {
+	case isWebhook(c.r): // it ignores the files that a message names
+		return advice + "/files, and send the message with POST " + BotPrefix + "/messages"
+	case c.in.ForRoom == "":
+		return advice + "/rooms/ROOM/files"
+	}
+	return advice + "/files"
 }
 
 // botReplyTo returns the id that a bot's field reply_to names, or 0 if that is no earlier message of the room. Programs

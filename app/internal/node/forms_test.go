@@ -66,6 +66,12 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		}
 	}
 
+	advice := client.want(400, "POST", browser.BotPrefix+"/rooms/Lobby/messages", file+end,
+		"Authorization", bearer, "Content-Type", form)
+	if !strings.Contains(advice, "POST /bots/v1/rooms/ROOM/files") {
+		t.Errorf("a token for all rooms is told: %s", advice)
+	}
+
 	if first := upload(200, "", form, file+end, "k"); upload(200, "", form, file+end, "k") != first {
 		t.Error("a repeated form is stored again")
 	}

@@ -101,6 +101,9 @@ func looksLikeJSON(text string) bool {
 	return strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")
 }
 
+// ErrFileInForm refuses a form with a file. The caller knows where the sender can upload it.
+var ErrFileInForm = errors.New("a form cannot have files")
+
 var errNoField = errors.New("the form has no field payload or text")
 
 // formError says why a form has no notice.
@@ -208,7 +211,7 @@ func (r Request) partOf(boundary string) (found field, err error) {
 			list.value, err = io.ReadAll(part)
 			found.name, found.lists = cmp.Or(found.name, "text"), append(found.lists, list)
 		case err == nil && part.FileName() != "":
-			return field{}, errors.New("a form cannot have files; upload each one first, with POST /bots/v1/files")
+			return field{}, ErrFileInForm
 		}
 		if err != nil {
 			return field{}, fmt.Errorf("the form is not valid: %w", err)
