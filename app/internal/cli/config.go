@@ -12,6 +12,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
+	"parley/internal/text/plain"
 	"parley/internal/version"
 )
 
@@ -47,7 +48,7 @@ func (a *app) configCheckCmd() *cobra.Command {
 			}
 		}
 		if len(problems) == 0 {
-			a.Say("%s: node %s, no problem found", a.ConfigFile, c.Node)
+			a.sayCheckPassed(a.ConfigFile, c.Node, a.WarningCount())
 			return nil
 		}
 		for _, p := range problems[1:] {
@@ -56,6 +57,15 @@ func (a *app) configCheckCmd() *cobra.Command {
 		return fmt.Errorf("config check: %s: %w", a.ConfigFile, problems[0])
 	}
 	return cmd
+}
+
+// sayCheckPassed prints the result for a configuration file with which its node can start.
+func (a *app) sayCheckPassed(file, node string, warnings int) {
+	if warnings == 0 {
+		a.Say("%s: node %s, no problem found", file, node)
+		return
+	}
+	a.Say("%s: node %s, no problem found that prevents a start, but %s", file, node, plain.Count(warnings, "warning"))
 }
 
 // checkDir checks all nodes of a pool directory together.
@@ -69,6 +79,7 @@ func (a *app) checkDir(ctx context.Context) error {
 		return fmt.Errorf("config check: %w", err)
 	}
 	namedLockouts := false
+	warnings := map[string]int{} // by configuration file
 	for _, n := range p.Nodes {
 		if slices.ContainsFunc(found, func(f pooldir.Finding) bool { return f.Node == n && f.Problem != nil }) {
 			continue
@@ -77,6 +88,7 @@ func (a *app) checkDir(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("config check: %w", err)
 		}
+		earlierWarnings := a.WarningCount()
 		if c.OIDC.Only && !namedLockouts {
 			a.warnOfLockouts(ctx, &c, p.Dir)
 			namedLockouts = true
@@ -84,6 +96,7 @@ func (a *app) checkDir(ctx context.Context) error {
 		for _, problem := range a.serviceProblems(ctx, n.Config, &c, p.Dir) {
 			found = append(found, pooldir.Finding{Node: n, Problem: problem})
 		}
+		warnings[n.Config] = a.WarningCount() - earlierWarnings
 	}
 	bad := 0
 	for _, n := range p.Nodes {
@@ -92,6 +105,7 @@ func (a *app) checkDir(ctx context.Context) error {
 			switch {
 			case f.Node != n:
 			case f.Problem == nil:
+				warnings[n.Config]++
 				fmt.Fprintf(a.Stderr, "parley: warning: %s\n", f.Warning)
 			default:
 				ok = false
@@ -105,7 +119,7 @@ func (a *app) checkDir(ctx context.Context) error {
 		if a.JSON {
 			a.Must(a.Emit(map[string]any{"ok": ok, "config": n.Config, "node": n.ID}))
 		} else if ok {
-			a.Say("%s: node %s, no problem found", n.Config, n.ID)
+			a.sayCheckPassed(n.Config, string(n.ID), warnings[n.Config])
 		}
 	}
 	if bad > 0 {
@@ -138,7 +152,8 @@ func (a *app) versionCmd() *cobra.Command {
 			if a.JSON {
 				return a.Emit(b)
 			}
-			_, err := fmt.Fprintf(a.Stdout, "parley %s (commit %s, %s)\n", b.Version, b.Commit, b.Go)
+			commit := cmp.Or(b.Commit, "unknown")
+			_, err := fmt.Fprintf(a.Stdout, "parley %s (commit %s, %s)\n", b.Version, commit, b.Go)
 			return err
 		},
 	}

@@ -90,9 +90,13 @@ func (a *Shell) Warn(texts ...string) {
 				continue
 			}
 		}
+		a.warningCount.Add(1)
 		a.Complain("warning: ", w)
 	}
 }
+
+// WarningCount returns how many warnings Warn has printed.
+func (a *Shell) WarningCount() int { return int(a.warningCount.Load()) }
 
 // WarnOnce makes Warn skip the texts that it has printed since this call.
 func (a *Shell) WarnOnce() { a.warned = new(sync.Map) }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -35,6 +36,7 @@ type Shell struct {
 
 	sandboxWarning sync.Once
 	warned         *sync.Map // the warnings so far, if each is to be printed once
+	warningCount   atomic.Int64
 }
 
 // Execute runs one command line with the root that commands returns. It writes an error to stderr as one line. All
