@@ -354,7 +354,8 @@ type Limits struct {
 // Files says which files users may share. How large they may be, `parley config set --max-file-size-kb` says, and whether a
 // room has any, its category.
 type Files struct {
-	// File extensions that are refused, such as bat or "*.bat". Content of such a type is refused under any name.
+	// File extensions that are refused, such as bat or "*.bat". Renamed exe, msi, jar and lnk files are recognised
+	// by their content; renamed scripts, such as batch files, are not.
 	Blocked []string `koanf:"blocked" scope:"pool"`
 	// Socket path or HOST:PORT of the virus scanner clamd. Empty: files are not scanned.
 	Clamd string `koanf:"clamd" scope:"presence"`
