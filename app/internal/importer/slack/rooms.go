@@ -55,7 +55,7 @@ func (c *conversion) members(r *room) (kept []*person) {
 		case p == nil:
 			why = "users.json lacks the member, who may be of another organisation"
 		case bool(p.Bot):
-			why = "the member is a bot"
+			why = "the member is a bot, and bots do not join imported rooms (listed by conversation and Slack ID)"
 		case bool(p.Deleted):
 			why = "the member is deactivated"
 		case r.space.deactivated(p):

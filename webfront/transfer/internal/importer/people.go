@@ -23,8 +23,10 @@ const (
 	whyMoved     = "the pool has the person under another address"
 	whyParked    = "its address belongs to another person in the pool, so it has a parked one"
 	whyRemoved   = "the person has left, or the account was removed here; the messages stay theirs, and they get no roles"
-	whyNoAccount = "the pool has no account of this person, and a later one with the address gets their messages only if it has the same name or id"
-	whyTheirs    = "the pool knows another owner of the address at that time"
+	whyNoAccount = "the person gets no account, as is usual for leavers, but their messages are imported. " +
+		"If you create an account with this address later, it gets these messages only if its display name or id " +
+		"is the same"
+	whyTheirs = "the pool knows another owner of the address at that time"
 )
 
 // peopleRows collects the accounts and the former addresses of a file, because each explains the other.
