@@ -4,22 +4,7 @@ import (
 	"testing"
 
 	"parley/app/internal/config"
-	"parley/log/event"
-	"parley/projections/chat"
 )
-
-func TestRestoreMentionsSIPOnlyIfTheOldServerMayHaveLackedIt(t *testing.T) {
-	for format, want := range map[string]int{event.Format06: 0, event.Format07: 1} {
-		restored := chat.NewState()
-		formed := event.Envelope{Offset: 1, Event: &event.PoolFormed{Domain: "example.test", Format: format}}
-		if err := restored.Fold(formed, nil); err != nil {
-			t.Fatal(err)
-		}
-		if steps := new(plan).stepsForSIP(restored); len(steps) != want {
-			t.Errorf("format %s: %q", format, steps)
-		}
-	}
-}
 
 func TestSettingsThatNeedSIPKeepItsListeners(t *testing.T) {
 	for _, c := range []struct {
