@@ -20,7 +20,7 @@ import (
 
 // statusFields are those of a node, of its symptoms, and of its view of the network.
 const statusFields = "node state applied committed lag version sessions clients ready failing drained idle " +
-	"incarnation timeline trial vote ~problems ~unchecked " +
+	"no_sip incarnation timeline trial vote ~problems ~unchecked " +
 	"symptoms check kind feed follows ~text " +
 	"network relayed leader moved elections repeated_elections returned history messages members answers steady " +
 	"calls voter votes regains_vote diverged ~certificate peer https fault round_trip_ms"
