@@ -159,7 +159,7 @@ func checkFormEnds(form *multipart.Reader) error {
 // nextPart returns nil after the last part of a complete form.
 func nextPart(form *multipart.Reader) (*multipart.Part, error) {
 	part, err := form.NextPart()
-	if err == io.EOF { //nolint:errorlint // a form that is cut off gives a wrapped io.EOF
+	if err == io.EOF { // not errors.Is, because a form that is cut off gives a wrapped io.EOF
 		return nil, nil
 	}
 	if err != nil {

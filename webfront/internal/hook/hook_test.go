@@ -128,7 +128,8 @@ var samples = [][3]string{
 	{"text/plain; charset=klingon", "\xfc", `error: "klingon" is not a known`},
 	{object, `{"text":`, "error: JSON of the request"},
 	{form, `payload=%7B`, "error: JSON of the request"},
-	{parts, "--b\r\nContent-Disposition: form-data; name=f; filename=a.txt\r\n\r\na\r\n--b--\r\n", "error: cannot have files"},
+	{parts, "--b\r\nContent-Disposition: form-data; name=f; filename=a.txt\r\n\r\na\r\n--b--\r\n",
+		"error: cannot have files"},
 }
 
 func TestRead(t *testing.T) {
