@@ -12,7 +12,7 @@ VERSION  ?= $(shell cmd/packaging/version.sh)
 export GO RACE BIN FUZZTIME
 unexport STEP
 
-NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 STATIC     := $(BIN)/static
 PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
