@@ -36,6 +36,8 @@ var ErrNoReplay = errors.New("this adapter cannot write again what it has delive
 // complete and in order. make returns the adapter for a cut's configuration that writes to fs. Each result is compared
 // with the receipt before each is called; a difference is ErrReplay.
 //
+// The copies of shared files that a feed makes with the option files are not written again.
+//
 // A replay needs only the log. It does not affect the feed, and works on any node. base is as in FeedConfig; it may be
 // nil.
 func Replay(ctx context.Context, src Source, feed string, from, to event.Offset, base func(context.Context, event.Offset) (*chat.State, error),
@@ -206,6 +208,8 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	for i := range cut.dir.missing {
 		refusedAreWhole = refusedAreWhole && !isRefused(&cut.dir.missing[i])
 	}
+	// The receipt's hash covers the whole batch, and cannot match after an erasure. If only other mails lost texts or
+	// files, the refused mails are replayed without that check.
 	onlyOthersErased := (since != 0 || len(cut.dir.missing) > 0) && refusedAreWhole
 	out := Replayed{First: r.First, Last: r.Last, Contents: m.Contents(), written: m}
 	if p.spool == nil {

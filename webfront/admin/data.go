@@ -107,6 +107,9 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
+	if err := answer.RefuseForm(r); err != nil {
+		return err
+	}
 	file, sum, err := a.spool(r.Body)
 	if err != nil {
 		return err
@@ -147,6 +150,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !res.DryRun {
 		res.Unconfirmed = a.core.Confirmed(r.Context(), w, res.Offset)
+		res.Warnings = core.WarningsInTrailers(w)
 	}
 	return out.Object(res)
 }

@@ -4,6 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,10 +57,40 @@ func TestDataImport(t *testing.T) {
 	if r.LastMessage == 0 {
 		t.Errorf("%+v", r)
 	}
+	want[transfer.Result](f, 200, "POST", "/data/import?what_if=true", all, "Content-Type", "multipart/form-data")
+	for _, form := range []string{"multipart/form-data; boundary=b", "multipart/form-data"} {
+		p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", "--b\r\n\r\n"+all, "Content-Type", form)
+		if !strings.Contains(p.Detail, "takes no form") {
+			t.Errorf("%s: %+v", form, p)
+		}
+	}
 	for name, b := range map[string]string{"nothing": "", "something else": `{"rows":[]}`, "cut": all[:len(all)/2], "altered": strings.Replace(all, "Lobby", "Hobby", 1)} {
 		if p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", b); !strings.Contains(p.Detail, "damaged") {
 			t.Errorf("%s: %+v", name, p)
 		}
+	}
+}
+
+// The answer to a long import has begun before its warnings are known, and PowerShell cannot read trailers.
+func TestResultOfImportRepeatsTrailers(t *testing.T) {
+	f := newFirm(t, "ann")
+	f.group("Research", "ann")
+	file := strings.NewReader(f.do("GET", "/data/export?level=User", "").Body.String())
+	f.members("/groups/Research", "remove", "ann")
+	f.group("Banking", "ann")
+	f.must("POST", "/walls", `{"name":"deals","between":"Research","and":"Banking"}`)
+	r := httptest.NewRequestWithContext(t.Context(), "POST", admin.Prefix+"/data/import?overwrite=true", file)
+	r.Header.Set("Authorization", "Bearer "+token)
+	w := httptest.NewRecorder()
+	w.Header().Set("Content-Type", "application/x-ndjson") // as after a line of progress
+	f.api.ServeHTTP(w, r)
+	var result transfer.Result
+	if err := json.Unmarshal(w.Body.Bytes(), &result); err != nil {
+		t.Fatal(err, w.Body)
+	}
+	trailers := w.Header().Values(http.TrailerPrefix + admin.WarningHeader)
+	if len(trailers) == 0 || !slices.Equal(result.Warnings, trailers) {
+		t.Errorf("the trailers are %q, and the result is %s", trailers, w.Body)
 	}
 }
 

@@ -4611,6 +4611,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/NetworkView'
           description: what it knows of the other nodes; missing in its first seconds
+        no_sip:
+          description: it has neither listen.sip nor listen.sips
+          type: boolean
         node:
           type: string
         problems:
@@ -5400,6 +5403,11 @@ components:
         unconfirmed:
           description: nodes that have not applied it yet, and why
           type: string
+        warnings:
+          description: 'for people: repeats the trailers Parley-Warning'
+          items:
+            type: string
+          type: array
       type: object
     ResumePool:
       properties:
@@ -8201,7 +8209,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: The committed log for a backup, in pieces (/help/reference/backup)
+      summary: The committed log for a backup, in pieces (/help/operate/backup)
       tags:
         - Backup
       x-recorded: true
@@ -8510,7 +8518,7 @@ paths:
     post:
       operationId: botUpload
       parameters:
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:
@@ -8901,7 +8909,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: the name of the file; required
+        - description: the name of the file; required unless the body is a form (multipart/form-data) with one file and no other field
           in: query
           name: name
           schema:

@@ -3,10 +3,9 @@ package browser
 import (
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
 	"strings"
 
 	"parley/internal/front/admission"
@@ -18,7 +17,7 @@ import (
 )
 
 // BotPrefix begins the path of requests by programs. Other than those of the page, they do not change
-// (docs/reference/bots.md).
+// (docs/administer/bots.md).
 const BotPrefix = "/bots/v1"
 
 // botRoomPrefix begins the paths that name their room. The token of one room uses them without that part.
@@ -188,21 +187,6 @@ func (c *call) botWithdraw() error {
 	return c.replace(&Post{Key: cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text())}, true)
 }
 
-// botUpload receives a whole file, which a message can then name.
-func (c *call) botUpload() error {
-	q := c.r.URL.Query()
-	if c.r.ContentLength < 0 || q.Get("name") == "" {
-		return chat.Refuse(chat.CodeInvalid, "send the file as the body, with the header Content-Length, and its name in the address: ?name=report.pdf")
-	}
-	name, err := hook.Decode([]byte(q.Get("name")), "")
-	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "the name of the file is not UTF-8")
-	}
-	c.r.URL.RawQuery = url.Values{"name": {name}, "size": {strconv.FormatInt(c.r.ContentLength, 10)}}.Encode()
-	c.r.SetPathValue("key", cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text()))
-	return c.upload()
-}
-
 // botMessage reads the body, in any form of package hook. The key is that of the header, if there is one: a program may
 // send a field "key" that means something else.
 func (c *call) botMessage() (*Post, error) {
@@ -216,9 +200,13 @@ func (c *call) botMessage() (*Post, error) {
 		Markup:      c.r.URL.Query().Get("markup"),
 		Webhook:     isWebhook(c.r),
 	})
+	if errors.Is(err, hook.ErrFileInForm) {
+		return nil, chat.Refuse(chat.CodeInvalid, "%v; %s", err, c.uploadAdvice())
+	}
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
+	c.warnOfIgnoredChannel(got.Channel)
 	in := &Post{Text: got.Text, Alert: got.Alert, Story: got.Title != "", Title: got.Title, fromBot: true}
 	in.ReplyTo, in.ThreadOnly = got.ReplyTo, got.ThreadOnly
 	for _, f := range got.Files {
@@ -234,6 +222,18 @@ func (c *call) botMessage() (*Post, error) {
 		in.Key, in.field = header, got.Key
 	}
 	return in, nil
+}
+
+// uploadAdvice names the routes with which the token of a request can share a file.
+func (c *call) uploadAdvice() string {
+	const advice = "upload each one first, with POST " + BotPrefix
+	switch {
+	case isWebhook(c.r): // it ignores the files that a message names
+		return advice + "/files, and send the message with POST " + BotPrefix + "/messages"
+	case c.in.ForRoom == "":
+		return advice + "/rooms/ROOM/files"
+	}
+	return advice + "/files"
 }
 
 // botReplyTo returns the id that a bot's field reply_to names, or 0 if that is no earlier message of the room. Programs

@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -96,6 +97,8 @@ type Config struct {
 	Spans func(text string, by event.Principal, at event.Offset) ([]spans.Span, bool)
 	// Peers returns the other nodes of the pool; nil: there are none.
 	Peers func() []Peer
+	// NoSIP says that this node does not listen for SIP clients.
+	NoSIP bool
 	// CutOff reports whether this node has had no leader for a while; nil: never.
 	CutOff     func() bool
 	PublicURL  string      // of the page, as https://HOST; empty: the one in each request
@@ -152,6 +155,8 @@ type Front struct {
 	memberCounts memberCounts
 	people       people.Index
 	drained      atomic.Bool // Drain has returned
+
+	ignoredChannels sync.Map // the accounts that warnOfIgnoredChannel has named
 
 	mu        panics.Mutex
 	reporters map[event.Principal]*reporter

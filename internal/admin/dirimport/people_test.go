@@ -231,6 +231,26 @@ func TestUnclearStatesAreWarnedOf(t *testing.T) {
 	}
 }
 
+func TestAbsentPeopleAreSkipped(t *testing.T) {
+	for _, state := range []string{"Not suspended", "Back from leave", "Leaving in June", "Part-time"} {
+		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state)
+		if list.Lines[0].Skipped != "" || len(list.Warnings) != 1 {
+			t.Errorf("%s: %+v", state, list)
+		}
+	}
+	for _, state := range []string{"On leave", "ON_LEAVE", "OnLeave", "Parental Leave", "Left in May", "Ex-employee",
+		"Elternzeit", "Ehemalige"} {
+		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state + "\nAnn Lee,ann@x.test,External")
+		absent, present := list.Lines[0], list.Lines[1]
+		if !strings.Contains(absent.Skipped, state) || present.Skipped != "" {
+			t.Errorf("%s: %+v", state, list.Lines)
+		}
+		if len(list.Warnings) != 1 || !strings.Contains(list.Warnings[0], `"External"`) {
+			t.Errorf("%s: the warnings are %q", state, list.Warnings)
+		}
+	}
+}
+
 func FuzzReadPeople(f *testing.F) {
 	for _, list := range pastedLists {
 		f.Add(list[0])

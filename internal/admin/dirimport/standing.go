@@ -4,6 +4,7 @@ package dirimport
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,13 @@ var (
 		inaktiv deaktiviert gesperrt ausgeschieden`)
 	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
 )
+
+// absence matches an unknown state, in the form of plainName, that begins by saying that somebody is away or gone.
+// "On leave" does, and "Back from leave" does not.
+var absence = regexp.MustCompile(`^(on)?((parental|maternity|paternity|sick|unpaid|garden|gardening)?leave|` +
+	`sabbatical|furlough)|^(left|former|exemployee|exstaff|inactive|notactive|absent|suspended|disabled|terminated|` +
+	`dismissed|resigned|retired|deceased|beurlaubt|freigestellt|(in)?elternzeit|(im)?mutterschutz|ruhend|ehemalig|` +
+	`ausgetreten|ausgeschieden)`)
 
 // status reads the state of an account.
 func status(row *chat.ImportRow, value string) error {

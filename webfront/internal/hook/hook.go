@@ -34,8 +34,9 @@ type Request struct {
 // Notice is what a request says.
 type Notice struct {
 	Text     string
-	Composed bool // the text was made of a form of another system, which does not know the limits here
-	Fields        // the JSON fields beside the text. They are empty for a request to a webhook
+	Composed bool   // the text was made of a form of another system, which does not know the limits here
+	Channel  string // that a request to a webhook names. The notice goes to the webhook's room all the same
+	Fields          // the JSON fields beside the text. They are empty for a request to a webhook
 }
 
 // Read returns the notice in a request.
@@ -100,6 +101,9 @@ func looksLikeJSON(text string) bool {
 	return strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")
 }
 
+// ErrFileInForm refuses a form with a file. The caller knows where the sender can upload it.
+var ErrFileInForm = errors.New("a form cannot have files")
+
 var errNoField = errors.New("the form has no field payload or text")
 
 // formError says why a form has no notice.
@@ -134,7 +138,9 @@ func (r Request) readJSON(text string, payload, declared bool, undecodable error
 	if !declared && n.Text == "" {
 		return Notice{}, false, nil
 	}
-	if !r.Webhook {
+	if r.Webhook {
+		n.Channel = word(object, "channel")
+	} else {
 		n.Fields = fieldsOf(source)
 	}
 	if n.hasReplacement() && undecodable != nil {
@@ -205,7 +211,7 @@ func (r Request) partOf(boundary string) (found field, err error) {
 			list.value, err = io.ReadAll(part)
 			found.name, found.lists = cmp.Or(found.name, "text"), append(found.lists, list)
 		case err == nil && part.FileName() != "":
-			return field{}, errors.New("a form cannot have files; upload each one first, with POST /bots/v1/files")
+			return field{}, ErrFileInForm
 		}
 		if err != nil {
 			return field{}, fmt.Errorf("the form is not valid: %w", err)

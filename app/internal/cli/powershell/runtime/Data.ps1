@@ -83,7 +83,8 @@ function Import-Data($Cmdlet, $Request, [hashtable] $Values) {
     try {
         $preview = {
             $trial = Send-Import $Request.Path ($query + @{ what_if = $true }) $content
-            "$($trial.rows) rows are good and would lead to $($trial.events) events"
+            "$($trial.rows) rows are good and would lead to $($trial.events) events; " +
+                "messages to be imported: $($trial.added)"
         }
         if (Confirm-Change $Cmdlet (Get-Target $Request $Values) -Preview $preview) {
             $result = Send-Import $Request.Path $query $content
@@ -102,7 +103,7 @@ function Send-Import([string] $Path, [hashtable] $Query, [IO.Stream] $Content) {
     if ($result.pass -or $null -eq $result.rows) {
         throw (New-Failure NoAnswer 'The import ended without a result. Repeat it to complete it.')
     }
-    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused) {
+    foreach ($warning in @($result.coverage) + $result.duplicates + $result.files_refused + $result.warnings) {
         if ($warning) { Write-Warning $warning }
     }
     Write-Unconfirmed $result.unconfirmed
