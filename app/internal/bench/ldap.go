@@ -36,7 +36,6 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	}
 	defer node.kill()
 	o.progress("ldap: a bare read; profiles of the node are at http://%s/debug/pprof/", node.hello.Ops)
-	// With Go's default settings, the small heap of a bare read is collected so often that it costs more than a sync.
 	bare, err := spawn(ctx, childConfig{Tuned: true}, o.log)
 	if err != nil {
 		return err
@@ -125,7 +124,8 @@ func fillDirectory(c *ldaptest.Content, people, groups int) {
 	}
 }
 
-// bareRead reads all pages of a directory, and keeps nothing. It leaves out the further ranges of large groups.
+// bareRead reads all pages of a directory with the decoder that a sync uses, and keeps nothing. It leaves out the
+// further ranges of large groups.
 func bareRead(ctx context.Context, url string, ca []byte) error {
 	c, err := ldapconn.Dial(ctx, ldapconn.Server{URL: url, CA: ca})
 	if err != nil {
@@ -137,7 +137,7 @@ func bareRead(ctx context.Context, url string, ca []byte) error {
 		Attributes: dirimport.NewListing(dirimport.Options{}).Attributes()}
 	for err = c.Bind(ldaptest.BindDN, ldaptest.Password); err == nil; {
 		var page *ldap.SearchResult
-		if page, err = c.Search(req); err == nil {
+		if page, err = c.SearchMany(req); err == nil {
 			if paging.Cookie = page.Controls[0].(*ldap.ControlPaging).Cookie; len(paging.Cookie) == 0 {
 				break
 			}
