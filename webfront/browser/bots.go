@@ -196,7 +196,7 @@ func (c *call) botMessage() (*Post, error) {
 	}
 	got, err := hook.Read(hook.Request{
 		Body:        body,
-		ContentType: c.r.Header.Get("Content-Type"),
+		ContentType: answer.ContentType(c.r),
 		Markup:      c.r.URL.Query().Get("markup"),
 		Webhook:     isWebhook(c.r),
 	})

@@ -72,6 +72,10 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		}
 	}
 
+	message := strings.ReplaceAll(part("name=text", "built")+end, "--b", "--===1===")
+	client.want(200, "POST", browser.BotPrefix+"/rooms/Lobby/messages", message,
+		"Authorization", bearer, "Content-Type", "multipart/form-data; boundary====1===")
+
 	advice := client.want(400, "POST", browser.BotPrefix+"/rooms/Lobby/messages", file+end,
 		"Authorization", bearer, "Content-Type", form)
 	if !strings.Contains(advice, "POST /bots/v1/rooms/ROOM/files") {

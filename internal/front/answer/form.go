@@ -16,27 +16,23 @@ import (
 // Some programs give a plain file that type, but name no boundary. Such a body counts as a form only if it begins like
 // one. FormBoundary then replaces r.Body by a reader that still has all bytes.
 func FormBoundary(r *http.Request) (boundary string, isForm bool) {
-	header := r.Header.Get("Content-Type")
+	header := ContentType(r)
 	mediaType, _, _ := strings.Cut(header, ";")
 	if !strings.EqualFold(strings.TrimSpace(mediaType), "multipart/form-data") {
 		return "", false
 	}
-	boundary = boundaryIn(header)
+	if _, parameters, err := mime.ParseMediaType(header); err == nil {
+		boundary = parameters["boundary"]
+	}
 	return boundary, boundary != "" || bodyBeginsWith(r, "--")
 }
 
-var boundaryParameter = regexp.MustCompile(`(?i);\s*boundary=(?:"([^"]*)"|([^;]*))`)
+var unquotedBoundary = regexp.MustCompile(`(?i)(;\s*boundary=)([^";\s]+)`)
 
-// boundaryIn returns the boundary that a Content-Type names, even if it lacks its quotes, as in boundary====123===.
-func boundaryIn(contentType string) string {
-	if _, parameters, err := mime.ParseMediaType(contentType); err == nil {
-		return parameters["boundary"]
-	}
-	match := boundaryParameter.FindStringSubmatch(contentType)
-	if match == nil {
-		return ""
-	}
-	return match[1] + strings.TrimSpace(match[2])
+// ContentType returns that header of a request. It adds the quotes that some programs leave out of a boundary, as in
+// boundary====123===, and without which package mime cannot parse the header.
+func ContentType(r *http.Request) string {
+	return unquotedBoundary.ReplaceAllString(r.Header.Get("Content-Type"), `$1"$2"`)
 }
 
 func bodyBeginsWith(r *http.Request, prefix string) bool {
