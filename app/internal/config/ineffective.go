@@ -1,0 +1,41 @@
+package config
+
+import (
+	"fmt"
+	"strings"
+)
+
+// ineffectiveKeyWarnings names the keys that differ from their defaults, although their feature is off. Release 0.6 has
+// started with such keys, so Check does not refuse them.
+func (c *Config) ineffectiveKeyWarnings() (out []string) {
+	// A key belongs to the first feature that has its prefix.
+	features := []struct {
+		prefix, needs string
+		isOn          bool
+	}{
+		{"backup.passphrase_file", "", true}, // `init --restore --set-aside` also opens backups with it
+		{"backup.s3.", "backup.s3.endpoint", c.Backup.S3.Endpoint != ""},
+		{"backup.", "backup.dir or backup.s3.endpoint", c.Backup.Scheduled()},
+		{"files.accept_unscanned", "files.clamd", c.Files.Clamd != ""},
+		{"files.s3.", "files.s3.endpoint", c.Files.S3.Endpoint != ""},
+		{"mail.", "mail.server", c.Mail.Server != ""},
+		{"metrics.", "listen.metrics", c.Listen.Metrics != ""},
+		{"oidc.", "oidc.issuer", c.OIDC.Issuer != ""},
+		{"push.", "push.services", len(c.Push.Services) > 0},
+		{"tls.acme.", "tls.acme.directory", c.TLS.ACME.Directory != ""},
+		{"tracing.", "tracing.collector", c.Tracing.Collector != ""},
+	}
+	defaults := Default()
+	for _, key := range differingKeys([]Settings{c.Values(), defaults.Values()}) {
+		for _, feature := range features {
+			if !strings.HasPrefix(key, feature.prefix) {
+				continue
+			}
+			if !feature.isOn {
+				out = append(out, fmt.Sprintf("%s: it has no effect without %s", key, feature.needs))
+			}
+			break
+		}
+	}
+	return out
+}
