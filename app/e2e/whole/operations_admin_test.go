@@ -231,7 +231,9 @@ func importMessages(w *world) {
 		fmt.Sprintf(`{"row":"message","room":%q,"message_id":%d,"author":%q,"posted_at":%q,"text":"%s %s"}`,
 			r.id, w.step.number%stepsPerSeed+1, author, posted, commonWord, text))
 	before := w.pool.Settle()
-	w.runWithPreview("data", "import", w.writeFile("old.jsonl", rows))
+	if w.runWithPreview("data", "import", w.writeFile("old.jsonl", rows)) {
+		w.leavers = append(w.leavers, &person{id: author, name: author})
+	}
 	w.addMessageFromLog(text, nil, before)
 }
 

@@ -60,7 +60,11 @@ func setOrReleaseHold(w *world) {
 	}
 	name, r, p := fmt.Sprint("hold", w.step.number), w.someRoom(), pick(w.dice, w.present()...)
 	var fields, selection string
-	switch pick(w.dice, "room", "author", "recipient") {
+	kind := pick(w.dice, "room", "author", "recipient")
+	if kind == "author" && len(w.leavers) > 0 && w.dice.oneIn(2) {
+		p = pick(w.dice, w.leavers...)
+	}
+	switch kind {
 	case "room":
 		fields, selection = fmt.Sprintf(`"rooms":[%q]`, r.id), "room="+r.id
 	case "author":
@@ -69,6 +73,9 @@ func setOrReleaseHold(w *world) {
 		fields, selection = fmt.Sprintf(`"user_uri":[%q],"with_rooms":true`, p.name), "with_rooms=true&user="+p.name
 	}
 	if w.sendWithPreview(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
+		if kind != "room" {
+			w.custodians[name] = p
+		}
 		w.pool.AwaitErasure() // of what was removed before
 		covered := w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
 		w.holds[name] = slices.DeleteFunc(covered, func(text *word) bool { return text.message == nil }) // blocked

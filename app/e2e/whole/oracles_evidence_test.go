@@ -12,6 +12,7 @@ import (
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/app/internal/datadir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/testutil/diskscan"
 )
 
@@ -71,6 +72,20 @@ func compareHeldWithStored(w *world, complain complaint) {
 			if !stored[text] {
 				complain("a held message is erased", "%s covers %s in %s", hold, text, text.room)
 			}
+		}
+	}
+}
+
+// compareListedHoldsWithCustodians checks that `hold list --user` has each hold that keeps the person's messages.
+func compareListedHoldsWithCustodians(w *world, complain complaint) {
+	for hold, covered := range w.holds {
+		custodian := w.custodians[hold]
+		if custodian == nil || custodian.removed {
+			continue
+		}
+		listed := pooltest.Decode[[]objects.Hold](w.t, w.officer().Do("GET /holds?user=%s", custodian.name))
+		if !slices.ContainsFunc(listed, func(h objects.Hold) bool { return h.Hold == hold }) {
+			complain("a person's list of holds lacks one", "%s keeps %v for %s", hold, covered, custodian)
 		}
 	}
 }

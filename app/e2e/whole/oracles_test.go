@@ -48,6 +48,7 @@ var oracles = []oracle{
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{cullingOracle, atChecks, searchCulledExports},
 	{"legal holds", atChecks, compareHeldWithStored},
+	{"lists of holds", atChecks, compareListedHoldsWithCustodians},
 	{"matters", atChecks, compareMattersWithExports},
 	{"windows", atChecks, compareWindowsWithRooms},
 	{"proofs", atChecks, verifyProofs},

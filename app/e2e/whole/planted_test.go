@@ -179,6 +179,12 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { cmd.Info.FromOffset = s.Offset() }
 			next := s.HoldAfter(name, cmd.Info)`,
 	}},
+	{"lists of holds", "a person's list of holds lacks one", "import-messages#1 hold#9", planted.Bug{
+		Name: "a person's list of holds needs an account", File: "webfront/admin/internal/officer/holds.go",
+		Is: "theirs = append(theirs, s.HoldsOf(who)...)",
+		Becomes: `if _, exists := s.User(who); BUG && !exists { continue }
+			theirs = append(theirs, s.HoldsOf(who)...)`,
+	}},
 	{"matters", "the export of a hold has a withheld message",
 		"post#4 hold#5 hold#6 hold#7 hold-mark#11", planted.Bug{
 			Name: "the export of a hold ignores its marks", File: "webfront/admin/internal/officer/case.go",

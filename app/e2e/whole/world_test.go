@@ -27,11 +27,13 @@ type world struct {
 	messages     []*message
 	words        map[string]*word
 	holds        map[string][]*word // what each legal hold has covered since it was set
+	custodians   map[string]*person // of the holds that name somebody
 	matters      map[string]*matter // of the holds that have terms or marks
 	feeds        []string
 	signIns      []*device        // all that SIP clients have made
 	windows      map[string]*room // where the first text to each address of a room went
 	formerNames  []string         // of people who were renamed or removed
+	leavers      []*person        // authors of imported messages, who have no account
 	spare        *spareMachine    // nil until a restore is prepared
 
 	step      step // the present one
@@ -159,7 +161,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
 		matters: map[string]*matter{}, categories: []string{"Office", "Trading"},
-		windows: map[string]*room{},
+		windows: map[string]*room{}, custodians: map[string]*person{},
 	}
 	admin := w.admin()
 	for _, name := range []string{"ann Lindqvist", "bob Okonkwo", "cat Marchetti", "dan Yamamoto"} {
