@@ -144,7 +144,7 @@ export const bots = {
   path: "bot-tokens",
   title: "Bots and webhooks",
   right: "user.read",
-  section: "Settings",
+  section: "Chat",
   icon: "bot",
   async show({ main, query, signal }) {
     fill(

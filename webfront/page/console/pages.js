@@ -30,9 +30,10 @@ export const pages = [
   { ...overview, help: "/help/administer/console#check-the-pools-health" },
   { ...users, help: "/help/administer/users" },
   { ...groups, help: "/help/administer/users#create-groups-and-organisational-units" },
+  { ...roles, help: "/help/administer/users#appoint-an-administrator" },
   { ...categories, help: "/help/administer/rooms#create-a-category" },
   { ...rooms, help: "/help/administer/rooms" },
-  { ...policies, help: "/help/administer/users#control-who-may-chat-with-a-policy" },
+  { ...bots, help: "/help/administer/bots" },
   { ...addIns, help: "/help/administer/rooms#show-a-web-page-beside-a-room" },
   // Compliance
   { ...compliance, help: "/help/compliance/overview" },
@@ -53,9 +54,8 @@ export const pages = [
   // Settings
   { ...units, help: "/help/administer/users#create-groups-and-organisational-units" },
   { ...directories, help: "/help/administer/ldap" },
-  { ...roles, help: "/help/administer/users#appoint-an-administrator" },
+  { ...policies, help: "/help/administer/users#control-who-may-chat-with-a-policy" },
   { ...ownTokens, help: "/help/compliance/investigations#before-you-begin" },
-  { ...bots, help: "/help/administer/bots" },
   { ...monitoringNotice, help: "/help/administer/sign-in#show-a-notice-of-monitoring" },
   { ...limits, help: "/help/reference/limits" },
 ];

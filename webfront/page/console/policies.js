@@ -122,7 +122,7 @@ const rule = {
 };
 
 export const policies = resource(
-  { path: "policies", title: "Policies", right: "policy.read", section: "Chat", icon: "shield" },
+  { path: "policies", title: "Policies", right: "policy.read", section: "Settings", icon: "shield" },
   {
     route: "/policies/{scope}",
     noun: "policy",

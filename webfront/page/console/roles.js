@@ -70,7 +70,7 @@ export const roles = {
   path: "roles",
   title: "Roles",
   right: "admin.read",
-  section: "Settings",
+  section: "People",
   icon: "key",
   async show({ main, signal }) {
     const [admins, tokens] = await Promise.all([get("/admins", {}, signal), get("/admin-tokens", {}, signal)]);
