@@ -198,12 +198,16 @@ func diskError(err error) error {
 	return nil
 }
 
-// Spool receives at most limit bytes of a file whose size is not known yet. The file is not stored. It counts as an
-// unfinished upload of the user until the caller closes it, and is then gone. An error of body is returned unchanged.
+// spoolRoom is the room in the keys of spooled files. They count apart from other uploads, because each of them
+// becomes an upload while it is still open.
+const spoolRoom event.RoomID = "spool"
+
+// Spool receives at most limit bytes of a file whose size is not known yet. The file is not stored, and is gone once
+// the caller closes it. A user may have up to maxUploads such files. An error of body is returned unchanged.
 func (s *Service) Spool(user event.Principal, body io.Reader, limit uint64) (
 	content io.ReadCloser, size uint64, err error,
 ) {
-	k := Key{User: user, Name: rand.Text()}
+	k := Key{User: user, Room: spoolRoom, Name: rand.Text()}
 	u, err := s.upload(k, limit)
 	if err != nil {
 		return nil, 0, err
@@ -231,7 +235,7 @@ func (s *Service) Spool(user event.Principal, body io.Reader, limit uint64) (
 	return spooledFile{file, release}, u.w.Size(), nil
 }
 
-// spooledFile holds a slot among the unfinished uploads of a user until it is closed.
+// spooledFile counts towards the limit of its user until it is closed.
 type spooledFile struct {
 	io.ReadCloser
 	release func()
@@ -264,7 +268,7 @@ func (s *Service) upload(k Key, size uint64) (*upload, error) {
 	}
 	n := 0
 	for other := range s.uploads {
-		if other.User == k.User {
+		if other.User == k.User && (other.Room == spoolRoom) == (k.Room == spoolRoom) {
 			n++
 		}
 	}

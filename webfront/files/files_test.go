@@ -607,6 +607,12 @@ func TestSpooledFileCountsUntilItIsClosed(t *testing.T) {
 	if _, _, err := s.Spool(user, strings.NewReader("x"), 9); !errors.Is(err, chat.ErrUnavailable) {
 		t.Errorf("one file more than the maximum: %v", err)
 	}
+	stored := Key{User: user, Room: "room", Name: "a.txt"}
+	upload, err := s.upload(stored, 6)
+	if err != nil {
+		t.Fatalf("a spooled file cannot become an upload: %v", err)
+	}
+	s.forget(stored, upload)
 	for _, content := range open {
 		got, err := io.ReadAll(content)
 		if err := errors.Join(err, content.Close()); err != nil || string(got) != "passed" {
