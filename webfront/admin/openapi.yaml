@@ -7375,6 +7375,10 @@ info:
     what_if=true answers what a change would write, and writes nothing. A change is answered when every node that lives shows
     it; nodes that did not in time are named in the header Parley-Unconfirmed, and follow when they can.
 
+    The header Parley-Warning has a warning for people, and Parley-More says that a list goes on. After a search for words,
+    Parley-Unsearched-Files counts the files that were not wholly searched, with a plus sign if there may be more. With
+    file_contents=true, Parley-File-Outcomes counts the files by the outcome of their reading, as in read=5&scan=2.
+
     Proxies refuse or rewrite some names in a path, such as those with a slash. On every route you may write "-" in the
     place of a name, and give the name in the parameter in_path: /holds/-?in_path=2026%2F14.
 
@@ -9315,6 +9319,11 @@ paths:
         - description: the field before of the previous answer
           in: query
           name: before
+          schema:
+            type: string
+        - description: 'true: also search the contents of files'
+          in: query
+          name: file_contents
           schema:
             type: string
         - description: the id of one room

@@ -35,6 +35,10 @@ A change that is sent again with the same Idempotency-Key takes effect once, on 
 what_if=true answers what a change would write, and writes nothing. A change is answered when every node that lives shows
 it; nodes that did not in time are named in the header Parley-Unconfirmed, and follow when they can.
 
+The header Parley-Warning has a warning for people, and Parley-More says that a list goes on. After a search for words,
+Parley-Unsearched-Files counts the files that were not wholly searched, with a plus sign if there may be more. With
+file_contents=true, Parley-File-Outcomes counts the files by the outcome of their reading, as in read=5&scan=2.
+
 Proxies refuse or rewrite some names in a path, such as those with a slash. On every route you may write "-" in the
 place of a name, and give the name in the parameter in_path: /holds/-?in_path=2026%2F14.
 
