@@ -97,8 +97,8 @@ type Config struct {
 	Spans func(text string, by event.Principal, at event.Offset) ([]spans.Span, bool)
 	// Peers returns the other nodes of the pool; nil: there are none.
 	Peers func() []Peer
-	// NoSIP says that this node does not listen for SIP clients.
-	NoSIP bool
+	// NoSIP reports whether no node of the pool listens for SIP clients; nil: one does.
+	NoSIP func() bool
 	// CutOff reports whether this node has had no leader for a while; nil: never.
 	CutOff     func() bool
 	PublicURL  string      // of the page, as https://HOST; empty: the one in each request

@@ -137,7 +137,7 @@ type Offer struct {
 	SignOutStops []string `json:"sign_out_stops,omitempty"`
 	// NeedsFactor says that the sign-in becomes a fresh one if its user enrols a second factor now.
 	NeedsFactor bool `json:"needs_factor,omitempty"`
-	// NoSIP says that no SIP device can sign in. Only a single server knows that: other nodes may have SIP.
+	// NoSIP says that no SIP device can sign in.
 	NoSIP bool `json:"no_sip,omitempty"`
 }
 
@@ -153,7 +153,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		Organisation: f.cfg.Organisation}
 	o.Mail, o.MissedMail = f.offersReset(st), f.mailer != nil
 	o.Console, o.Client = f.cfg.Console, f.cfg.ClientVersion
-	o.NoSIP = f.cfg.NoSIP && (f.cfg.Peers == nil || len(f.cfg.Peers()) == 0)
+	o.NoSIP = f.cfg.NoSIP != nil && f.cfg.NoSIP()
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}

@@ -159,7 +159,6 @@ func Examine(f Facts) []Finding {
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	devicePasswords(f, &out)
-	sipServers(f, &out)
 	singleSignOn(f, &out)
 	duplicateAccounts(f, &out)
 	guests(f, &out)

@@ -56,7 +56,6 @@ func TestSignInFindings(t *testing.T) {
 func TestNodesWithoutSIP(t *testing.T) {
 	web, idle := adminapi.NodeStatus{NoSIP: true}, adminapi.NodeStatus{Idle: true}
 	down := adminapi.NodeStatus{State: adminapi.StateDown}
-	const onlyIdle = "every node that is up and has a SIP listener is idle"
 	for _, c := range []struct {
 		nodes []adminapi.NodeStatus
 		want  string
@@ -64,25 +63,16 @@ func TestNodesWithoutSIP(t *testing.T) {
 		{[]adminapi.NodeStatus{web, web}, ""},
 		{[]adminapi.NodeStatus{web, down}, ""},
 		{[]adminapi.NodeStatus{web, {}}, "device-password require"},
-		{[]adminapi.NodeStatus{web, idle}, onlyIdle},
-		{[]adminapi.NodeStatus{web, idle, down}, onlyIdle},
-		{[]adminapi.NodeStatus{idle, down}, onlyIdle},
+		{[]adminapi.NodeStatus{web, idle}, "device-password require"},
 		{[]adminapi.NodeStatus{{Idle: true, NoSIP: true}, down}, ""},
 	} {
 		facts := Facts{Nodes: c.nodes,
 			FactorRule: &adminapi.FactorRule{Required: true}, SignIn: SignInFacts{DeviceRule: &adminapi.DeviceRule{}}}
 		var found findings
 		devicePasswords(facts, &found)
-		sipServers(facts, &found)
 		if c.want == "" && len(found) > 0 || !strings.Contains(fmt.Sprint(found), c.want) {
 			t.Errorf("%+v: %v, want %q", c.nodes, found, c.want)
 		}
-	}
-	idle.Problems = []string{"active-servers: no SIP client can sign in"}
-	var found findings
-	sipServers(Facts{Nodes: []adminapi.NodeStatus{idle, down}}, &found)
-	if len(found) > 0 {
-		t.Errorf("the health check is repeated: %v", found)
 	}
 }
 

@@ -2,11 +2,13 @@ package node
 
 import (
 	"errors"
+	"log/slog"
 	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
 
+	"parley/app/internal/config"
 	"parley/app/internal/pki"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -60,4 +62,30 @@ func TestAdmissionChecks(t *testing.T) {
 	x.says(0, 503, "[-]connections failed")
 	last.Close()
 	x.says(0, 200, "[!]connections warning")
+}
+
+// The nodes of a cluster know which of them have SIP.
+func TestClusterWithAndWithoutSIP(t *testing.T) {
+	t.Parallel()
+	x := newPool(t, 3, slog.New(slog.DiscardHandler), func(c *config.Config) {
+		if c.Node != "n3" {
+			c.Listen.SIP, c.Listen.SIPS = "", ""
+		}
+	})
+	onlyN1 := chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true},
+		Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}}
+	until(t, "n1 is the only active server", func() bool {
+		_, err := x.nodes[2].Do(t.Context(), onlyN1)
+		return err == nil
+	})
+	x.says(2, 503, "no SIP client can sign in: only the active servers accept new clients, and n1 is down, drained or "+
+		"without SIP")
+	if x.nodes[0].members.AllLackSIP() {
+		t.Error("n1 would hide the device passwords, although n3 has SIP")
+	}
+
+	x.stop(2)
+	x.cfg[2].Listen.SIP, x.cfg[2].Listen.SIPS = "", ""
+	x.nodes[2] = x.open(2)
+	until(t, "n1 knows that no node has SIP", x.nodes[0].members.AllLackSIP)
 }

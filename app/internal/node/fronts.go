@@ -136,7 +136,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
 		Policies: &n.agent.Policies, ReadFile: n.fileReader.Read, Log: n.log,
 		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader, Previous: n.newestBrowser.Load(),
-		Leader: n.webLeader, Unreachable: n.cfg.Listen.HTTPS == "", NoSIP: !n.cfg.HasSIP(),
+		Leader: n.webLeader, Unreachable: n.cfg.Listen.HTTPS == "", NoSIP: n.members.AllLackSIP,
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})
 	n.newestBrowser.Store(f)
 	n.browser.Store(f)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/app/internal/backup"
-	"parley/log/event"
 )
 
 // SettingsToDo returns what the operator must do about the old pool's settings before the new pool starts. where names
@@ -26,7 +25,7 @@ func SettingsToDo(r backup.Restored, where string) (steps []string) {
 		steps = append(steps, fmt.Sprintf("These settings were NOT carried over, because they need files, secrets or "+
 			"services of the old pool: %s. %s", strings.Join(s.Left, ", "), advice))
 	}
-	if s.AcceptsSIP && r.State.Uses(event.Format07) { // before 0.7, all servers had SIP
+	if s.AcceptsSIP {
 		steps = append(steps, "The listeners (section listen) were NOT carried over, so SIP ports are open. "+
 			"If the old pool had no SIP, remove listen.sip and listen.sips from "+where+".")
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net"
 	"reflect"
+	"slices"
 
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
@@ -28,6 +29,7 @@ type notice struct {
 	Addresses
 	Drained bool `json:"drained,omitempty"`
 	Closed  bool `json:"closed,omitempty"` // it accepts no clients: it starts, stops or is drained
+	NoSIP   bool `json:"no_sip,omitempty"` // it has no SIP listener
 	// OutOfDescriptors travels on connections that are open already. The node cannot accept a request for its status.
 	OutOfDescriptors bool `json:"out_of_descriptors,omitempty"`
 	// Settings is the digest of the node's pool-wide settings.
@@ -43,7 +45,10 @@ type notice struct {
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
 func (p *Pool) Tell(a Addresses, open bool) {
 	a.HTTPS = Reached(p.cfg, a.HTTPS, p.cfg.Self().HTTPS)
-	p.changeNotice(func(n *notice) { n.Addresses, n.Drained, n.Closed = a, p.Drained.Load(), !open })
+	p.changeNotice(func(n *notice) {
+		n.Addresses, n.NoSIP = a, p.lacksSIP(p.id)
+		n.Drained, n.Closed = p.Drained.Load(), !open
+	})
 }
 
 // TellOutOfDescriptors tells the other nodes whether this one has run out of file descriptors.
@@ -104,6 +109,20 @@ func (p *Pool) IsDrained(id event.NodeID) bool {
 		return p.Drained.Load()
 	}
 	return p.noticeOf(id).Drained
+}
+
+// lacksSIP reports whether this node has no SIP listener, or another one has said that it has none.
+func (p *Pool) lacksSIP(id event.NodeID) bool {
+	if id == p.id {
+		return !p.cfg.HasSIP()
+	}
+	return p.noticeOf(id).NoSIP
+}
+
+// AllLackSIP reports whether every node of the pool is known to have no SIP listener.
+func (p *Pool) AllLackSIP() bool {
+	mayHaveSIP := func(m adminapi.Member) bool { return !p.lacksSIP(m.ID) }
+	return p.lacksSIP(p.id) && !slices.ContainsFunc(p.Members(), mayHaveSIP)
 }
 
 // Reached returns the address at which others reach a listener of a node. told is the address in peers. It is used

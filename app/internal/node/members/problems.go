@@ -131,14 +131,17 @@ func (p *Pool) Waits() string {
 	return ""
 }
 
-// NoActiveServer says that none of the active servers accepts clients.
+// NoActiveServer says that none of the active servers accepts SIP clients.
 func (p *Pool) NoActiveServer() error {
 	members, settled := p.raft.Presence()
-	if !settled || !p.Idle() || len(p.Accepting()) > 0 {
+	if !settled || !p.Idle() || len(slices.DeleteFunc(p.Accepting(), p.lacksSIP)) > 0 {
 		return nil
 	}
 	active := p.state().ActiveServers()
 	why := "down or drained"
+	if slices.ContainsFunc(active, p.lacksSIP) {
+		why = "down, drained or without SIP"
+	}
 	if !slices.ContainsFunc(members, func(m raftnode.Presence) bool { return slices.Contains(active, m.ID) }) {
 		why = "not in the pool"
 	}
