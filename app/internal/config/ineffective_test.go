@@ -22,9 +22,9 @@ func TestKeysOfAFeatureThatIsOffGetAWarning(t *testing.T) {
 		"metrics.token_sha256: it has no effect without listen.metrics": func(c *Config) {
 			c.Metrics.TokenSHA256 = "00"
 		},
-		"oidc.groups_claim: it has no effect without oidc.issuer":     func(c *Config) { c.OIDC.GroupsClaim = "groups" },
+		"oidc.groups_claim: it has no effect without oidc.issuer":     func(c *Config) { c.OIDC.GroupsClaim = "g" },
 		"push.contact: it has no effect without push.services":        func(c *Config) { c.Push.Contact = "a@b.test" },
-		"tls.acme.email: it has no effect without tls.acme.directory": func(c *Config) { c.TLS.ACME.Email = "a@b.test" },
+		"tls.acme.email: it has no effect without tls.acme.directory": func(c *Config) { c.TLS.ACME.Email = "a@b" },
 		"tracing.part: it has no effect without tracing.collector":    func(c *Config) { c.Tracing.Part = 0.5 },
 	} {
 		c := Default()
