@@ -187,6 +187,11 @@ func TestViewers(t *testing.T) {
 	file := func(name string) string { return article("files") + `//a[.="` + name + `"]` }
 	alice.find(file("plan.pdf"))
 	alice.inspect("file-cards")
+	alice.waitUntilTrue(`const button = arguments[0];
+		button.scrollIntoView({ block: "center" });
+		const { x, y, width, height } = button.getBoundingClientRect();
+		return button.contains(document.elementFromPoint(x + width / 2, y + height / 2))`,
+		map[string]string{elementKey: alice.find(article("files") + `//a[@aria-label="Download note.txt"]`)})
 	downloads := p.audited(t, "file_downloaded")
 
 	play := func(name string) {
