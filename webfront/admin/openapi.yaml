@@ -9321,11 +9321,6 @@ paths:
           name: before
           schema:
             type: string
-        - description: 'true: also search the contents of files'
-          in: query
-          name: file_contents
-          schema:
-            type: string
         - description: the id of one room
           in: query
           name: room
@@ -9334,6 +9329,11 @@ paths:
         - description: the query
           in: query
           name: text
+          schema:
+            type: string
+        - description: 'true: also search the contents of files'
+          in: query
+          name: file_contents
           schema:
             type: string
       responses:

@@ -858,11 +858,6 @@ paths:
           name: before
           schema:
             type: string
-        - description: 'true: also search the contents of files'
-          in: query
-          name: file_contents
-          schema:
-            type: string
         - description: the id of one room
           in: query
           name: room
@@ -871,6 +866,11 @@ paths:
         - description: the query
           in: query
           name: text
+          schema:
+            type: string
+        - description: 'true: also search the contents of files'
+          in: query
+          name: file_contents
           schema:
             type: string
       responses:
