@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/doctor"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -72,7 +73,7 @@ func strandedSIPWarnings(
 		if n.Node == drained {
 			return n.NoSIP
 		}
-		return n.State != adminapi.StateDown && !n.NoSIP && !n.Idle && !n.Drained
+		return doctor.AcceptsSIP(n) && !n.Drained
 	}
 	if slices.ContainsFunc(nodes, needsNoWarning) {
 		return nil
