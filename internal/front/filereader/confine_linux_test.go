@@ -14,6 +14,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -45,7 +46,7 @@ func init() {
 
 var faults = map[string]func(argument string) any{
 	"panic":   func(text string) any { panic(text) },
-	"exit":    func(string) any { os.Exit(0); return nil },
+	"exit":    func(string) any { syscall.Exit(0); return nil }, // os.Exit sleeps under the race detector
 	"sleep":   func(string) any { time.Sleep(time.Hour); return nil },
 	"recurse": func(string) any { return recurse(0) },
 	"spin": func(string) any {
@@ -137,8 +138,10 @@ func TestFaultsOfTheChildFailTheFile(t *testing.T) {
 			var logged strings.Builder
 			reader := faultyReader()
 			reader.config.Logger = slog.New(slog.NewTextHandler(&logged, nil))
-			reader.limits.Idle = time.Second
-			if fault == "spin" {
+			switch fault { // a low limit must not end another fault first
+			case "sleep":
+				reader.limits.Idle = time.Second
+			case "spin":
 				reader.limits.ProcessorSeconds = 1
 			}
 			got := mustRead(t, reader, fault+" confidential", "")
