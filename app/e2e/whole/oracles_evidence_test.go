@@ -76,7 +76,7 @@ func compareHeldWithStored(w *world, complain complaint) {
 	}
 }
 
-// compareListedHoldsWithCustodians checks that `hold list --user` has each hold that keeps the person's messages.
+// compareListedHoldsWithCustodians checks that `hold list --user` has each hold that names the person, and no other.
 func compareListedHoldsWithCustodians(w *world, complain complaint) {
 	for hold, covered := range w.holds {
 		custodian := w.custodians[hold]
@@ -86,6 +86,11 @@ func compareListedHoldsWithCustodians(w *world, complain complaint) {
 		listed := pooltest.Decode[[]objects.Hold](w.t, w.officer().Do("GET /holds?user=%s", custodian.name))
 		if !slices.ContainsFunc(listed, func(h objects.Hold) bool { return h.Hold == hold }) {
 			complain("a person's list of holds lacks one", "%s keeps %v for %s", hold, covered, custodian)
+		}
+		for _, other := range listed {
+			if named := w.custodians[other.Hold]; named == nil || named.id != custodian.id {
+				complain("a person's list of holds has another's", "%s is listed for %s", other.Hold, custodian)
+			}
 		}
 	}
 }

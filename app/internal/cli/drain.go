@@ -11,7 +11,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/app/internal/doctor"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -39,47 +38,20 @@ func (a *app) poolDrainCmd() *cobra.Command {
 		}
 		r := f.Request(method, nil, "members", args[0], "drain")
 		r.Slow = true
-		if err := a.changeMember(cmd, "pool drain", r); err != nil || undo {
+		if err := a.changeMember(cmd, "pool drain", r); err != nil || undo || f.WhatIf {
 			return err
-		}
-		node := event.NodeID(args[0])
-		a.Warn(strandedSIPWarnings(cmd.Context(), node, a.Pool().Status)...)
-		if f.WhatIf {
-			return nil
 		}
 		listFeeds := func(ctx context.Context) (feeds []adminapi.FeedStatus, err error) {
 			err = a.Pool().Do(ctx, apiclient.Get(nil, "feeds"), &feeds)
 			return feeds, err
 		}
 		stop := a.Waits("pool drain: waiting until the feeds of %s have moved", args[0])
-		warnings := awaitFeedsMoved(cmd.Context(), node, listFeeds)
+		warnings := awaitFeedsMoved(cmd.Context(), event.NodeID(args[0]), listFeeds)
 		stop()
 		a.Warn(warnings...)
 		return nil
 	}
 	return cmd
-}
-
-// strandedSIPWarnings warns if the SIP clients of a drained node have no node to go to. The pool allows such a drain,
-// because the only node with SIP must be restarted too.
-func strandedSIPWarnings(
-	ctx context.Context, drained event.NodeID, status func(context.Context) ([]adminapi.NodeStatus, error),
-) []string {
-	nodes, err := status(ctx)
-	if err != nil {
-		return []string{fmt.Sprintf("cannot tell whether all clients of %s have another node: %v", drained, err)}
-	}
-	needsNoWarning := func(n adminapi.NodeStatus) bool {
-		if n.Node == drained {
-			return n.NoSIP
-		}
-		return doctor.AcceptsSIP(n) && !n.Drained
-	}
-	if slices.ContainsFunc(nodes, needsNoWarning) {
-		return nil
-	}
-	const text = "no SIP client can sign in while %s is drained, because no other node accepts SIP"
-	return []string{fmt.Sprintf(text, drained)}
 }
 
 // awaitFeedsMoved waits briefly until a drained node delivers no feed. It returns a warning for each feed that stays.

@@ -42,24 +42,3 @@ func TestDrainWaitsForFeeds(t *testing.T) {
 		})
 	}
 }
-
-func TestDrainWarnsIfSIPClientsHaveNoOtherNode(t *testing.T) {
-	type node = adminapi.NodeStatus
-	for name, c := range map[string]struct {
-		drained, other node
-		warns          bool
-	}{
-		"both have SIP":        {node{}, node{}, false},
-		"neither has SIP":      {node{NoSIP: true}, node{NoSIP: true}, false},
-		"the other has no SIP": {node{}, node{NoSIP: true}, true},
-		"the other is idle":    {node{}, node{Idle: true}, true},
-		"the other is drained": {node{}, node{Drained: true}, true},
-		"the other is down":    {node{}, node{State: adminapi.StateDown}, true},
-	} {
-		c.drained.Node, c.other.Node = "n1", "n2"
-		status := func(context.Context) ([]node, error) { return []node{c.drained, c.other}, nil }
-		if got := strandedSIPWarnings(t.Context(), "n1", status); (len(got) > 0) != c.warns {
-			t.Errorf("%s: the warnings are %q", name, got)
-		}
-	}
-}

@@ -17,5 +17,5 @@ func lackSIP(nodes []adminapi.NodeStatus) bool {
 	return slices.ContainsFunc(nodes, isUp) && !slices.ContainsFunc(nodes, hasSIP)
 }
 
-// AcceptsSIP reports whether a node is up and meant to accept new SIP clients.
-func AcceptsSIP(n adminapi.NodeStatus) bool { return hasSIP(n) && !n.Idle }
+// acceptsSIP reports whether a node is up and meant to accept new SIP clients.
+func acceptsSIP(n adminapi.NodeStatus) bool { return hasSIP(n) && !n.Idle }

@@ -135,7 +135,7 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 		switch here := bySite[site]; {
 		case able > voters/2:
 			switch {
-			case lackSIP(nodes), slices.ContainsFunc(left, AcceptsSIP):
+			case lackSIP(nodes), slices.ContainsFunc(left, acceptsSIP):
 			case lackSIP(left):
 				then += ", but SIP clients cannot sign in, because no other node has a SIP listener"
 			default:

@@ -119,6 +119,7 @@ func (n *Node) adminOptions() admin.Options {
 		Spans:          n.views.Mentions.Rows.Spans,
 		RemoteDownload: n.nodes.Download, MayBeRolledBack: n.mayBeRolledBack,
 		UnrecordedLoss: n.unrecordedLoss,
+		IsLastForSIP:   n.members.IsLastForSIP,
 
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		Base:    n.views.Snapshots.Before,

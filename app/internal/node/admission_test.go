@@ -3,11 +3,15 @@ package node
 import (
 	"errors"
 	"log/slog"
+	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
 	"parley/log/event"
@@ -26,14 +30,35 @@ func (x *trio) says(i, status int, text string) {
 	})
 }
 
+// drainWarning returns the warning with which n1 answers the preview of a node's drain.
+func (x *trio) drainWarning(node string) string {
+	x.t.Helper()
+	var warning string
+	client, err := apiclient.New(apiclient.Options{
+		Dir:    filepath.Join(filepath.Dir(x.cfg[0].TLS.CA), ".."),
+		Server: "n1",
+		Warn:   func(text string) { warning += text },
+	})
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	preview := apiclient.Request{
+		Method: http.MethodPost, Path: []string{"members", node, "drain"}, Query: url.Values{"what_if": {"true"}},
+	}
+	until(x.t, "the preview of a drain", func() bool { return client.Do(x.t.Context(), preview, nil) == nil })
+	return warning
+}
+
 // Health is not green while new clients are shut out.
 func TestAdmissionChecks(t *testing.T) {
 	t.Parallel()
 	x := newTrio(t)
+	until(t, "the SIP clients of n1 have another node", func() bool { return x.drainWarning("n1") == "" })
 	until(t, "n1 is the only active server", func() bool {
 		_, err := x.nodes[1].Do(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true}, Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}})
 		return err == nil && x.nodes[1].admin().Node().Idle
 	})
+	until(t, "idle nodes take no SIP clients from n1", func() bool { return x.drainWarning("n1") != "" })
 	x.says(1, 200, "[+]active-servers ok")
 	x.stop(0)
 	x.says(1, 503, "[-]active-servers failed: no SIP client can sign in: only the active servers accept new clients, and n1 is down")
@@ -72,6 +97,11 @@ func TestClusterWithAndWithoutSIP(t *testing.T) {
 			c.Listen.SIP, c.Listen.SIPS = "", ""
 		}
 	})
+	const stranded = "no SIP client can sign in while n3 is drained"
+	until(t, "n1 passes on the warning of n3", func() bool { return strings.Contains(x.drainWarning("n3"), stranded) })
+	if warning := x.drainWarning("n2"); warning != "" {
+		t.Errorf("the drain of a node without SIP warns: %s", warning)
+	}
 	onlyN1 := chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true},
 		Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}}
 	until(t, "n1 is the only active server", func() bool {

@@ -119,6 +119,16 @@ func (p *Pool) lacksSIP(id event.NodeID) bool {
 	return p.noticeOf(id).NoSIP
 }
 
+// anotherAcceptsSIP reports whether another node accepts SIP clients.
+func (p *Pool) anotherAcceptsSIP() bool {
+	return len(slices.DeleteFunc(p.Accepting(), p.lacksSIP)) > 0
+}
+
+// IsLastForSIP reports whether this node has a SIP listener, and no other node accepts SIP clients.
+func (p *Pool) IsLastForSIP() bool {
+	return !p.lacksSIP(p.id) && !p.anotherAcceptsSIP()
+}
+
 // AllLackSIP reports whether every node of the pool is known to have no SIP listener.
 func (p *Pool) AllLackSIP() bool {
 	mayHaveSIP := func(m adminapi.Member) bool { return !p.lacksSIP(m.ID) }

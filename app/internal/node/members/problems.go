@@ -134,7 +134,7 @@ func (p *Pool) Waits() string {
 // NoActiveServer says that none of the active servers accepts SIP clients.
 func (p *Pool) NoActiveServer() error {
 	members, settled := p.raft.Presence()
-	if !settled || !p.Idle() || len(slices.DeleteFunc(p.Accepting(), p.lacksSIP)) > 0 {
+	if !settled || !p.Idle() || p.anotherAcceptsSIP() {
 		return nil
 	}
 	active := p.state().ActiveServers()
