@@ -4073,6 +4073,11 @@ components:
           description: bytes by which its data disk fills in a day
           format: int64
           type: integer
+        ineffective:
+          description: warnings of settings that have no effect
+          items:
+            type: string
+          type: array
         jobs:
           description: its background jobs
           items:
@@ -9413,11 +9418,6 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -9442,24 +9442,6 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
-          in: query
-          name: filter
-          schema:
-            type: string
-        - description: 'with filter: how many messages on either side of a hit; default 10'
-          in: query
-          name: around
-          schema:
-            format: int64
-            type: integer
-        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
-          in: query
-          name: withhold_message
-          schema:
-            items:
-              type: string
-            type: array
         - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format
@@ -9494,6 +9476,29 @@ paths:
           name: purpose
           schema:
             type: string
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            format: int64
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
       responses:
         "200":
           content:
@@ -9546,11 +9551,6 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -9575,6 +9575,27 @@ paths:
           schema:
             format: date-time
             type: string
+        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
+          in: query
+          name: selected_only
+          schema:
+            type: boolean
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+          in: query
+          name: version
+          schema:
+            format: int64
+            type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
         - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
           in: query
           name: filter
@@ -9593,22 +9614,6 @@ paths:
             items:
               type: string
             type: array
-        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
-          in: query
-          name: selected_only
-          schema:
-            type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
-          in: query
-          name: version
-          schema:
-            format: int64
-            type: integer
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
       responses:
         "200":
           content:
@@ -9655,11 +9660,6 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -9684,24 +9684,6 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
-          in: query
-          name: filter
-          schema:
-            type: string
-        - description: 'with filter: how many messages on either side of a hit; default 10'
-          in: query
-          name: around
-          schema:
-            format: int64
-            type: integer
-        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
-          in: query
-          name: withhold_message
-          schema:
-            items:
-              type: string
-            type: array
         - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format
@@ -9741,6 +9723,29 @@ paths:
           name: purpose
           schema:
             type: string
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            format: int64
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
       responses:
         "200":
           content:
@@ -13418,6 +13423,11 @@ paths:
           name: all_texts
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
         - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
           in: query
           name: hold
@@ -13428,11 +13438,6 @@ paths:
           name: file_contents
           schema:
             type: boolean
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
       responses:
         "200":
           content:
@@ -13535,6 +13540,11 @@ paths:
           name: all_texts
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
         - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
           in: query
           name: hold
@@ -13550,11 +13560,6 @@ paths:
           name: csv
           schema:
             type: boolean
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
       responses:
         "200":
           content:
@@ -14326,12 +14331,12 @@ paths:
           name: keep_alive
           schema:
             type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
         - description: name of the node that shall answer, as behind a load balancer
           in: query
           name: node
           schema:
             type: string
-        - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
           content:
@@ -16559,11 +16564,6 @@ paths:
           name: enabled
           schema:
             type: boolean
-        - description: only guests, or only the others
-          in: query
-          name: guests
-          schema:
-            type: boolean
         - description: return principals as objects with details, not as strings
           in: query
           name: as_object
@@ -16592,6 +16592,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: only guests, or only the others
+          in: query
+          name: guests
+          schema:
+            type: boolean
       responses:
         "200":
           content:

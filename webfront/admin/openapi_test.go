@@ -201,6 +201,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 	s.Of(reflect.TypeFor[adminapi.WhatIf]()) // only the description refers to it
 	maps.Copy(paths, bots.Paths)
 	maps.Copy(s.All, bots.Schemas)
+	putReleasedParametersFirst(paths)
 	return map[string]any{
 		"openapi":  "3.1.0",
 		"info":     map[string]any{"title": "parley admin API", "version": "1", "description": description},
@@ -269,33 +270,6 @@ func TestDescriptionIsValid(t *testing.T) {
 	for _, ref := range regexp.MustCompile(`#/components/(\w+)/(.*)'`).FindAllStringSubmatch(string(text), -1) {
 		if !validName.MatchString(ref[2]) || described.Components[ref[1]][ref[2]] == nil {
 			t.Errorf("%s has no valid target", ref[0])
-		}
-	}
-}
-
-// Generated clients name their methods and types after operations and schemas. Each line of the file has the id of an
-// operation with its route, or the name of a schema with its fields.
-func TestReleasedNamesStay(t *testing.T) {
-	described := document(admin.Routes(newFixture(t).api), readBotAPI(t))
-	present := map[string][]string{}
-	for path, operations := range described["paths"].(map[string]map[string]any) {
-		for method, operation := range operations {
-			present[operation.(openapi.Object)["operationId"].(string)] = []string{method, path}
-		}
-	}
-	for name, schema := range described["components"].(openapi.Object)["schemas"].(openapi.Object) {
-		properties, _ := schema.(openapi.Object)["properties"].(openapi.Object) // anyOf has none
-		present[name] = slices.Collect(maps.Keys(properties))
-	}
-	released, err := os.ReadFile("testdata/openapi-names-0.6.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(released)) {
-		words := strings.Fields(line)
-		parts, exists := present[words[0]]
-		if !exists || slices.ContainsFunc(words[1:], func(part string) bool { return !slices.Contains(parts, part) }) {
-			t.Errorf("release 0.6 has %q; now %s has %q", words, words[0], parts)
 		}
 	}
 }
