@@ -23,6 +23,9 @@ func (c *call) asksForFileContents(st *chat.State, ask *search.MessageQuery) boo
 // searchFiles lets a query look into the files that the user may download. It returns nil unless the request asks for
 // that.
 func (c *call) searchFiles(ctx context.Context, st *chat.State, ask *search.MessageQuery) (*filesearch.Search, error) {
+	if value := c.r.URL.Query().Get("file_contents"); !slices.Contains([]string{"", "true", "false"}, value) {
+		return nil, chat.Refuse(chat.CodeInvalid, "file_contents=%.40q is neither true nor false", value)
+	}
 	if !c.asksForFileContents(st, ask) {
 		return nil, nil
 	}

@@ -1,7 +1,11 @@
 package node
 
 import (
+	"crypto/tls"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/cookiejar"
@@ -13,6 +17,27 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/browser"
 )
+
+// abortUpload sends half of a bot's file, and waits until the server has ended the request.
+func abortUpload(t *testing.T, address string, settings *tls.Config, authorization, key string) {
+	t.Helper()
+	settings = settings.Clone()
+	settings.NextProtos = nil
+	connection, err := (&tls.Dialer{Config: settings}).DialContext(t.Context(), "tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer connection.Close()
+	const request = "POST %s/rooms/Lobby/files?name=a.log HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: %s\r\n" +
+		"Idempotency-Key: %s\r\nContent-Length: 6\r\n\r\npas"
+	_, err = fmt.Fprintf(connection, request, browser.BotPrefix, authorization, key)
+	if err := errors.Join(err, connection.(*tls.Conn).CloseWrite()); err != nil {
+		t.Fatal(err)
+	}
+	if answer, err := io.ReadAll(connection); !strings.Contains(string(answer), `"received":3`) {
+		t.Fatalf("an aborted upload gets %q, %v", answer, err)
+	}
+}
 
 // A server without SIP serves browsers and bots, and stores the file of a bot's form.
 func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
@@ -112,6 +137,15 @@ func TestBotUploadsFormsToAServerWithoutSIP(t *testing.T) {
 		}
 	}
 	upload(200, "", form, file+end, "refused") // no refusal has used the key
+
+	for range 20 { // the limit of unfinished uploads
+		abortUpload(t, client.at, transport.TLSClientConfig, bearer, "")
+	}
+	abortUpload(t, client.at, transport.TLSClientConfig, bearer, "aborted")
+	if answer := upload(200, "?name=a.log", "text/plain", "passed", "aborted"); !strings.Contains(answer, `"file"`) {
+		t.Errorf("the repetition of an aborted upload gets %s", answer)
+	}
+	client.want(400, "GET", browser.BotPrefix+"/search?text=passed&file_contents=yes", "", "Authorization", bearer)
 
 	jar, err := cookiejar.New(nil)
 	if err != nil {
