@@ -407,10 +407,12 @@ func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do
 }
 
 func (a *API) drainMember(w http.ResponseWriter, r *http.Request) error {
-	// This is no reason to refuse, because the only node with SIP must be restarted too.
-	if id, err := a.member(r); err == nil && id == a.Options.Node && a.IsLastForSIP != nil && a.IsLastForSIP() {
-		w.Header().Add(adminapi.WarningHeader,
-			fmt.Sprintf("no SIP client can sign in while %s is drained, because no other node accepts SIP", id))
+	if id, err := a.member(r); err == nil && id == a.Options.Node && a.CheckDrain != nil { // also for what_if
+		warnings, err := a.CheckDrain(r.Context())
+		if err != nil {
+			return err
+		}
+		core.AddWarnings(w, warnings)
 	}
 	return a.onMember(w, r, "drain", a.Pool.Drain)
 }

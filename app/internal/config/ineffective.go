@@ -2,12 +2,25 @@ package config
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
+	"time"
 )
 
+// Ineffective returns a warning for each key or entry that has no effect.
+func (c *Config) Ineffective(now time.Time) []string {
+	warnings := append(c.blockedWarnings(), c.ineffectiveKeyWarnings(now)...)
+	isChosen := !slices.Equal(c.SIP.Authentication, Default().SIP.Authentication)
+	if isChosen && slices.Contains(c.SIP.Authentication, "kerberos") && c.SIP.KerberosKeytab == "" {
+		warnings = append(warnings, "sip.authentication: kerberos has no effect without sip.kerberos_keytab")
+	}
+	return warnings
+}
+
 // ineffectiveKeyWarnings names the keys that differ from their defaults, although their feature is off. Release 0.6 has
-// started with such keys, so Check does not refuse them.
-func (c *Config) ineffectiveKeyWarnings() (out []string) {
+// started with such keys, so Check refuses only some. A refused feature gets no warning, which would contradict Check.
+func (c *Config) ineffectiveKeyWarnings(now time.Time) (out []string) {
 	// A key belongs to the first feature that has its prefix.
 	features := []struct {
 		prefix, needs string
@@ -25,13 +38,17 @@ func (c *Config) ineffectiveKeyWarnings() (out []string) {
 		{"tls.acme.", "tls.acme.directory", c.TLS.ACME.Directory != ""},
 		{"tracing.", "tracing.collector", c.Tracing.Collector != ""},
 	}
+	problems := sync.OnceValue(func() []*Problem { return Problems(c.Check(now)) })
+	isRefused := func(prefix string) bool {
+		return slices.ContainsFunc(problems(), func(p *Problem) bool { return strings.HasPrefix(p.Key, prefix) })
+	}
 	defaults := Default()
 	for _, key := range differingKeys([]Settings{c.Values(), defaults.Values()}) {
 		for _, feature := range features {
 			if !strings.HasPrefix(key, feature.prefix) {
 				continue
 			}
-			if !feature.isOn {
+			if !feature.isOn && !isRefused(feature.prefix) {
 				out = append(out, fmt.Sprintf("%s: it has no effect without %s", key, feature.needs))
 			}
 			break

@@ -2,6 +2,7 @@ package config
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -20,7 +21,10 @@ func TestKeysOfAFeatureThatIsOffGetAWarning(t *testing.T) {
 		"files.s3.region: it has no effect without files.s3.endpoint": func(c *Config) { c.Files.S3.Region = "eu" },
 		"mail.missed_after: it has no effect without mail.server":     func(c *Config) { c.Mail.MissedAfter = 0 },
 		"metrics.token_sha256: it has no effect without listen.metrics": func(c *Config) {
-			c.Metrics.TokenSHA256 = "00"
+			c.Metrics.TokenSHA256 = strings.Repeat("01", 32)
+		},
+		"sip.authentication: kerberos has no effect without sip.kerberos_keytab": func(c *Config) {
+			c.SIP.Authentication = []string{"kerberos"}
 		},
 		"oidc.groups_claim: it has no effect without oidc.issuer":     func(c *Config) { c.OIDC.GroupsClaim = "g" },
 		"push.contact: it has no effect without push.services":        func(c *Config) { c.Push.Contact = "a@b.test" },
@@ -32,5 +36,14 @@ func TestKeysOfAFeatureThatIsOffGetAWarning(t *testing.T) {
 		if got := c.Warnings(time.Now()); !slices.Equal(got, []string{want}) {
 			t.Errorf("the warnings are %q, want %q", got, want)
 		}
+	}
+}
+
+// Whoever removed oidc.only on the advice of a warning would let the passwords of leavers work again.
+func TestRefusedKeysAreNotCalledIneffective(t *testing.T) {
+	c := Default()
+	c.OIDC.Only, c.Mail.From = true, "chat@contoso.test"
+	if got := c.Warnings(time.Now()); len(got) > 0 {
+		t.Errorf("the warnings are %q", got)
 	}
 }

@@ -114,8 +114,7 @@ func (c *Config) Warnings(now time.Time) (out []string) {
 	_, out = c.collisions()
 	out = append(out, c.proxyWarnings()...)
 	out = append(out, c.adminAddressWarnings()...)
-	out = append(out, c.blockedWarnings()...)
-	out = append(out, c.ineffectiveKeyWarnings()...)
+	out = append(out, c.Ineffective(now)...)
 	t := &c.TLS
 	if own, err := pki.ReadOwn("", t.CA, t.Cert, t.Key, now); err == nil {
 		cert := own.Cert.Leaf

@@ -400,13 +400,14 @@ func settings(f Facts, out *findings) {
 			out.bad("settings", m.Node, "%s", text)
 		}
 	}
+	hasAdvice := adviseOfIneffectiveSettings(f.Machines, out)
 	if f.reported("settings") {
 		return
 	}
 	for _, d := range differences(f.known()) {
 		out.bad("settings", "", "%s; give all nodes the same", d)
 	}
-	if len(f.known()) > 0 && out.bads() == before && !f.reported("restart") {
+	if len(f.known()) > 0 && out.bads() == before && !hasAdvice && !f.reported("restart") {
 		out.ok("settings", "nothing unusual%s", f.but(anyMachine))
 	}
 }

@@ -119,7 +119,7 @@ func (n *Node) adminOptions() admin.Options {
 		Spans:          n.views.Mentions.Rows.Spans,
 		RemoteDownload: n.nodes.Download, MayBeRolledBack: n.mayBeRolledBack,
 		UnrecordedLoss: n.unrecordedLoss,
-		IsLastForSIP:   n.members.IsLastForSIP,
+		CheckDrain:     n.checkDrain,
 
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		Base:    n.views.Snapshots.Before,
@@ -186,7 +186,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	}
 	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
-	out.Settings = n.drift.Own()
+	out.Settings, out.Ineffective = n.drift.Own(), n.cfg.Ineffective(time.Now())
 	out.Jobs = health.Jobs{Runner: &n.jobs}.Report(n.id)
 	out.LastBackup, out.OtherWriters = n.backupHistory.Known(), n.otherWriters()
 	// The accounts are not named, because an operator may read this but may not list users.

@@ -30,36 +30,46 @@ func (x *trio) says(i, status int, text string) {
 	})
 }
 
-// drainWarning returns the warning with which n1 answers the preview of a node's drain.
-func (x *trio) drainWarning(node string) string {
-	x.t.Helper()
-	var warning string
+// previewDrain asks n1 for the preview of a node's drain.
+func (x *trio) previewDrain(node string) (warning string, err error) {
 	client, err := apiclient.New(apiclient.Options{
 		Dir:    filepath.Join(filepath.Dir(x.cfg[0].TLS.CA), ".."),
 		Server: "n1",
 		Warn:   func(text string) { warning += text },
 	})
 	if err != nil {
-		x.t.Fatal(err)
+		return "", err
 	}
 	preview := apiclient.Request{
 		Method: http.MethodPost, Path: []string{"members", node, "drain"}, Query: url.Values{"what_if": {"true"}},
 	}
-	until(x.t, "the preview of a drain", func() bool { return client.Do(x.t.Context(), preview, nil) == nil })
-	return warning
+	err = client.Do(x.t.Context(), preview, nil)
+	return warning, err
+}
+
+// awaitDrainWarning waits until the preview of a node's drain succeeds with that warning.
+func (x *trio) awaitDrainWarning(node, want string) {
+	x.t.Helper()
+	until(x.t, "the preview of a drain warns: "+want, func() bool {
+		warning, err := x.previewDrain(node)
+		return err == nil && warning == want
+	})
 }
 
 // Health is not green while new clients are shut out.
 func TestAdmissionChecks(t *testing.T) {
 	t.Parallel()
 	x := newTrio(t)
-	until(t, "the SIP clients of n1 have another node", func() bool { return x.drainWarning("n1") == "" })
+	x.awaitDrainWarning("n1", "")
 	until(t, "n1 is the only active server", func() bool {
 		_, err := x.nodes[1].Do(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true}, Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}})
 		return err == nil && x.nodes[1].admin().Node().Idle
 	})
-	until(t, "idle nodes take no SIP clients from n1", func() bool { return x.drainWarning("n1") != "" })
 	x.says(1, 200, "[+]active-servers ok")
+	until(t, "the preview refuses to drain the only active server", func() bool {
+		_, err := x.previewDrain("n1")
+		return err != nil && strings.Contains(err.Error(), "no other active server accepts clients")
+	})
 	x.stop(0)
 	x.says(1, 503, "[-]active-servers failed: no SIP client can sign in: only the active servers accept new clients, and n1 is down")
 
@@ -97,11 +107,8 @@ func TestClusterWithAndWithoutSIP(t *testing.T) {
 			c.Listen.SIP, c.Listen.SIPS = "", ""
 		}
 	})
-	const stranded = "no SIP client can sign in while n3 is drained"
-	until(t, "n1 passes on the warning of n3", func() bool { return strings.Contains(x.drainWarning("n3"), stranded) })
-	if warning := x.drainWarning("n2"); warning != "" {
-		t.Errorf("the drain of a node without SIP warns: %s", warning)
-	}
+	x.awaitDrainWarning("n3", "no SIP client can sign in while n3 is drained, because no other node accepts SIP")
+	x.awaitDrainWarning("n2", "")
 	onlyN1 := chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true},
 		Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}}
 	until(t, "n1 is the only active server", func() bool {
@@ -109,7 +116,7 @@ func TestClusterWithAndWithoutSIP(t *testing.T) {
 		return err == nil
 	})
 	x.says(2, 503, "no SIP client can sign in: only the active servers accept new clients, and n1 is down, drained or "+
-		"without SIP")
+		"without SIP. `parley pool servers set --active-servers-add NODE`")
 	if x.nodes[0].members.AllLackSIP() {
 		t.Error("n1 would hide the device passwords, although n3 has SIP")
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -117,11 +118,8 @@ const resignWithin = 20 * time.Second
 // Drain makes the node give the leadership away and serve no clients until Resume or the next start.
 func (p adminPool) Drain(ctx context.Context) error {
 	n := p.n
-	if err := n.mayDrain(); err != nil {
+	if _, err := n.checkDrain(ctx); err != nil { // the admin API has shown the warnings
 		return err
-	}
-	if err := n.raft.MayResign(ctx); err != nil {
-		return chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and %v", n.id, err)
 	}
 	hand, stop := context.WithTimeout(ctx, resignWithin)
 	defer stop()
@@ -144,6 +142,21 @@ func (p adminPool) Drain(ctx context.Context) error {
 		return chat.Refuse(chat.CodeUnavailable, "%s accepts no clients any more, but some sessions of its clients have not ended yet: %v", n.id, err)
 	}
 	return nil
+}
+
+// checkDrain returns why a drain of this node is refused, or else its warnings.
+func (n *Node) checkDrain(ctx context.Context) (warnings []string, err error) {
+	if err := n.mayDrain(); err != nil {
+		return nil, err
+	}
+	if err := n.raft.MayResign(ctx); err != nil {
+		return nil, chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and %v", n.id, err)
+	}
+	if n.members.IsLastWithSIP() { // no reason to refuse, because that node must be restarted too
+		const text = "no SIP client can sign in while %s is drained, because no other node accepts SIP"
+		warnings = append(warnings, fmt.Sprintf(text, n.id))
+	}
+	return warnings, nil
 }
 
 // mayDrain refuses the drain of a node whose clients would have no other node.

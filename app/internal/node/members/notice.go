@@ -119,14 +119,9 @@ func (p *Pool) lacksSIP(id event.NodeID) bool {
 	return p.noticeOf(id).NoSIP
 }
 
-// anotherAcceptsSIP reports whether another node accepts SIP clients.
-func (p *Pool) anotherAcceptsSIP() bool {
-	return len(slices.DeleteFunc(p.Accepting(), p.lacksSIP)) > 0
-}
-
-// IsLastForSIP reports whether this node has a SIP listener, and no other node accepts SIP clients.
-func (p *Pool) IsLastForSIP() bool {
-	return !p.lacksSIP(p.id) && !p.anotherAcceptsSIP()
+// IsLastWithSIP reports whether this node has a SIP listener, and no other node serves SIP clients.
+func (p *Pool) IsLastWithSIP() bool {
+	return !p.lacksSIP(p.id) && len(slices.DeleteFunc(p.Serving(), p.lacksSIP)) == 0
 }
 
 // AllLackSIP reports whether every node of the pool is known to have no SIP listener.

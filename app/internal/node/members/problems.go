@@ -134,19 +134,19 @@ func (p *Pool) Waits() string {
 // NoActiveServer says that none of the active servers accepts SIP clients.
 func (p *Pool) NoActiveServer() error {
 	members, settled := p.raft.Presence()
-	if !settled || !p.Idle() || p.anotherAcceptsSIP() {
+	if !settled || !p.Idle() || len(slices.DeleteFunc(p.Accepting(), p.lacksSIP)) > 0 {
 		return nil
 	}
 	active := p.state().ActiveServers()
-	why := "down or drained"
-	if slices.ContainsFunc(active, p.lacksSIP) {
-		why = "down, drained or without SIP"
+	why, remedy := "down or drained", "--swap` makes the other nodes active"
+	if slices.ContainsFunc(active, p.lacksSIP) { // a swap would make a healthy server idle
+		why, remedy = "down, drained or without SIP", "--active-servers-add NODE` makes a node with SIP active"
 	}
 	if !slices.ContainsFunc(members, func(m raftnode.Presence) bool { return slices.Contains(active, m.ID) }) {
 		why = "not in the pool"
 	}
-	return fmt.Errorf("no SIP client can sign in: only the active servers accept new clients, and %s %s. `parley pool servers set --swap` makes the other nodes active",
-		network.Are(active, "is", "are"), why)
+	return fmt.Errorf("no SIP client can sign in: only the active servers accept new clients, and %s %s. "+
+		"`parley pool servers set %s", network.Are(active, "is", "are"), why, remedy)
 }
 
 // Clock reports clocks of nodes that disagree.

@@ -129,8 +129,8 @@ type Options struct {
 	Look func(ctx context.Context)
 	// MayStart returns why this node would not start again, or nil. It is asked before a restart; nil: nothing is checked.
 	MayStart func(ctx context.Context) error
-	// IsLastForSIP reports whether the SIP clients of this node have no other node to go to; nil: they have one.
-	IsLastForSIP func() bool
+	// CheckDrain returns why a drain of this node is refused, or else its warnings; nil: nothing is checked.
+	CheckDrain func(ctx context.Context) (warnings []string, err error)
 	// Machine returns what a node, this one or another, knows about its machine; nil: not available.
 	Machine func(ctx context.Context, m adminapi.Member) (adminapi.Machine, error)
 	// Prover proves what feeds have delivered; nil: this node has no key to sign with.
