@@ -182,9 +182,13 @@ func (n *Node) checkLinksOf(ctx context.Context, id event.NodeID) error {
 }
 
 // MayResign returns an error of class ErrBrokenLink if this node leads, and its successor would strand more nodes.
-// Resign reports all other obstacles.
+// It also fails if this node is the only voter. Resign reports the obstacles that may pass while it waits.
 func (n *Node) MayResign(ctx context.Context) error {
-	if to, _ := n.successor(ctx, "", n.raft.CurrentTerm()); to != nil {
+	to, err := n.successor(ctx, "", n.raft.CurrentTerm())
+	if errors.Is(err, errOnlyVoter) {
+		return err
+	}
+	if to != nil {
 		return n.checkLinksOf(ctx, event.NodeID(to.ID))
 	}
 	return nil

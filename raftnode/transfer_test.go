@@ -86,6 +86,9 @@ func TestResign(t *testing.T) {
 		}
 	})
 	inBubble(t, names(1), func(t *testing.T, b *bubble) {
+		if err := b.leader().MayResign(t.Context()); !errors.Is(err, errOnlyVoter) {
+			t.Errorf("the only voter may resign: %v", err)
+		}
 		if err := b.leader().Resign(t.Context()); !errors.Is(err, errOnlyVoter) {
 			t.Errorf("the only voter: %v", err)
 		}

@@ -4074,7 +4074,7 @@ components:
           format: int64
           type: integer
         ineffective:
-          description: warnings of settings that have no effect
+          description: warnings about settings that have no effect
           items:
             type: string
           type: array
@@ -13248,7 +13248,7 @@ paths:
           description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
-      summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left
+      summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left. Refused if they have no other node, which what_if checks too
       tags:
         - Members
       x-right: pool.change

@@ -70,7 +70,9 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("demote", Pool.Demote),
 			Summary: "Make a voter a standby; refused if the other voters need it"},
 		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
-			Summary: "Make a node hand its clients and the leadership over to the others; the answer comes when it has none left"},
+			Summary: "Make a node hand its clients and the leadership over to the others; " +
+				"the answer comes when it has none left. " +
+				"Refused if they have no other node, which what_if checks too"},
 		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
 			Summary: "Make a drained node accept clients again"},
 		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: Shed{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,

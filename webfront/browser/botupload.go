@@ -45,23 +45,7 @@ func (c *call) uploadBody(name string) error {
 func (c *call) uploadNamed(name string) error {
 	c.r.URL.RawQuery = url.Values{"name": {name}, "size": {strconv.FormatInt(c.r.ContentLength, 10)}}.Encode()
 	c.r.SetPathValue("key", cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text()))
-	defer c.forgetFailedUpload()
-	return c.upload()
-}
-
-// forgetFailedUpload ends the upload of a whole file, so that it no longer counts towards its user's limit. The sender
-// cannot continue it. Only a repetition with the same Idempotency-Key can use it, and only if all of it has arrived.
-func (c *call) forgetFailedUpload() {
-	store := c.front.cfg.Files
-	if store == nil {
-		return
-	}
-	room := event.RoomID(strings.ToLower(c.r.PathValue("room")))
-	key := files.Key{User: c.device.user, Room: room, Name: c.r.PathValue("key")}
-	received := int64(store.Received(key))
-	if received > 0 && (received < c.r.ContentLength || c.r.Header.Get("Idempotency-Key") == "") {
-		store.Forget(key)
-	}
+	return c.receiveFile(true)
 }
 
 func decodeFileName(name string) (string, error) {

@@ -56,7 +56,10 @@ var errNoFileStore = chat.Refuse(chat.CodeUnsupported, "this node cannot store f
 
 // upload receives a file, or a part of one: size is that of the file, offset where the part begins. The client chooses the
 // key and repeats the request until it gets the file; what it does not need to send again, the answer says.
-func (c *call) upload() error {
+func (c *call) upload() error { return c.receiveFile(false) }
+
+// receiveFile is upload. If inOneRequest, the client cannot continue where an earlier request has stopped.
+func (c *call) receiveFile(inOneRequest bool) error {
 	fs := c.front.cfg.Files
 	if fs == nil {
 		return errNoFileStore
@@ -117,6 +120,15 @@ func (c *call) upload() error {
 		return err
 	}
 	have, err := fs.Append(k, size, offset, c.r.Body)
+	if inOneRequest {
+		// What no later request can use must not count towards the user's unfinished uploads.
+		if have > 0 && have < size || c.r.Header.Get("Idempotency-Key") == "" {
+			defer fs.Forget(k)
+		}
+		if err == nil && have < size {
+			return chat.Refuse(chat.CodeUnavailable, "only %d of %d bytes have arrived: send the file again", have, size)
+		}
+	}
 	if err != nil || have < size {
 		if err == nil {
 			_, _ = io.CopyN(io.Discard, c.r.Body, usualPiece) // a proxy that is still sending would lose the answer

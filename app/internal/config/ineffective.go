@@ -18,8 +18,8 @@ func (c *Config) Ineffective(now time.Time) []string {
 	return warnings
 }
 
-// ineffectiveKeyWarnings names the keys that differ from their defaults, although their feature is off. Release 0.6 has
-// started with such keys, so Check refuses only some. A refused feature gets no warning, which would contradict Check.
+// ineffectiveKeyWarnings names the keys that differ from their defaults, although their feature is off. Check accepts
+// most such keys, as release 0.6 did. If Check refuses a key of a feature, that feature gets no warning.
 func (c *Config) ineffectiveKeyWarnings(now time.Time) (out []string) {
 	// A key belongs to the first feature that has its prefix.
 	features := []struct {

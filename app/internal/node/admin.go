@@ -186,7 +186,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	}
 	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
-	out.Settings, out.Ineffective = n.drift.Own(), n.cfg.Ineffective(time.Now())
+	out.Settings, out.Ineffective = n.drift.Own(), n.ineffectiveSettings
 	out.Jobs = health.Jobs{Runner: &n.jobs}.Report(n.id)
 	out.LastBackup, out.OtherWriters = n.backupHistory.Known(), n.otherWriters()
 	// The accounts are not named, because an operator may read this but may not list users.

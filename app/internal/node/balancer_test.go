@@ -239,6 +239,7 @@ func TestBehindBalancer(t *testing.T) {
 		if _, err := x.nodes[1].nodes.Status(t.Context(), adminapi.Member{ID: "n1", HTTPS: at.HTTPS}, 0); err != nil {
 			t.Errorf("another node: %v", err)
 		}
+		until(t, "n2 may be drained", func() bool { return x.nodes[1].mayDrain() == nil })
 		// No node redirects: the client may know only the name of a load balancer.
 		for _, n := range x.nodes {
 			for _, c := range []struct {

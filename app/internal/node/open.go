@@ -57,6 +57,7 @@ func openWithTiming(cfg config.Config, logger *slog.Logger, adapters []complianc
 func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, times timing) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, timing: times,
 		adapters: adapters, raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
+	n.ineffectiveSettings = cfg.Ineffective(time.Now())
 	n.panics = panics.NewRecorder(logger)
 	n.registry = health.NewRegistry(n.panics)
 	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,

@@ -2,8 +2,8 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -152,7 +152,7 @@ func (n *Node) checkDrain(ctx context.Context) (warnings []string, err error) {
 	if err := n.raft.MayResign(ctx); err != nil {
 		return nil, chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and %v", n.id, err)
 	}
-	if n.members.IsLastWithSIP() { // no reason to refuse, because that node must be restarted too
+	if n.members.IsLastWithSIP() { // not refused, because the only node with SIP needs maintenance too
 		const text = "no SIP client can sign in while %s is drained, because no other node accepts SIP"
 		warnings = append(warnings, fmt.Sprintf(text, n.id))
 	}

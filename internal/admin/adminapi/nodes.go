@@ -178,7 +178,7 @@ type Machine struct {
 	SetAside          []string     `json:"set_aside,omitempty" doc:"subdirectories of its data directory with old data"`
 	SpareVoters       int          `json:"spare_voters" doc:"how many more voters the pool can lose; less than 0: it has no majority"`
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
-	Ineffective       []string     `json:"ineffective,omitempty" doc:"warnings of settings that have no effect"`
+	Ineffective       []string     `json:"ineffective,omitempty" doc:"warnings about settings that have no effect"`
 
 	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
 	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the node that makes the scheduled backups"`

@@ -138,15 +138,16 @@ func (p *Pool) NoActiveServer() error {
 		return nil
 	}
 	active := p.state().ActiveServers()
-	why, remedy := "down or drained", "--swap` makes the other nodes active"
+	why, remedy := "down or drained", "`parley pool servers set --swap` makes the other nodes active"
 	if slices.ContainsFunc(active, p.lacksSIP) { // a swap would make a healthy server idle
-		why, remedy = "down, drained or without SIP", "--active-servers-add NODE` makes a node with SIP active"
+		why = "down, drained or without SIP"
+		remedy = "`parley pool servers set --active-servers-add NODE` makes a node with SIP active"
 	}
 	if !slices.ContainsFunc(members, func(m raftnode.Presence) bool { return slices.Contains(active, m.ID) }) {
 		why = "not in the pool"
 	}
-	return fmt.Errorf("no SIP client can sign in: only the active servers accept new clients, and %s %s. "+
-		"`parley pool servers set %s", network.Are(active, "is", "are"), why, remedy)
+	return fmt.Errorf("no SIP client can sign in: only the active servers accept new clients, and %s %s. %s",
+		network.Are(active, "is", "are"), why, remedy)
 }
 
 // Clock reports clocks of nodes that disagree.
