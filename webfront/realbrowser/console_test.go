@@ -94,7 +94,7 @@ func TestConsole(t *testing.T) {
 		markup   = `<img src=x onerror=alert(1)> & Co`
 	)
 	create := func(page, noun string) {
-		b.click(`//nav[@aria-label="Administration"]//a[.="` + page + `"]`)
+		b.click(`//nav//a[.="` + page + `"]`)
 		b.click(`//button[.="New ` + noun + `"]`)
 	}
 	shows := func(want string, args ...string) {
