@@ -260,7 +260,8 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { return nil }
 			return v.store.Purge(ctx)`,
 	}},
-	{"erasure", "the text of a removed file is in a data directory", "share-file#1 post#2 clear-room#3", planted.Bug{
+	// The check waits until the file has been read. Before that, it has no text to leave.
+	{"erasure", "the text of a removed file is in a data directory", "share-file#1 check#2 clear-room#3", planted.Bug{
 		Name: "a removal leaves the text of a file", File: "webfront/files/clean.go",
 		Is: "f.TextEvents(); len(texts) > 0", Becomes: "f.TextEvents(); !BUG && len(texts) > 0",
 	}},
