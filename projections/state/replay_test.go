@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/projectionstest"
@@ -145,6 +146,7 @@ func TestStopInTheMiddleOfAReplayKeepsItsWork(t *testing.T) {
 }
 
 func TestLongReplayReplacesEarlierRows(t *testing.T) {
+	suite.SlowWithRace(t)
 	l := projectionstest.NewLog(t)
 	life := projectionstest.NewLife(l, 4)
 	life.Until(90)
