@@ -13248,7 +13248,7 @@ paths:
           description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
-      summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left. Refused if they have no other node, which what_if checks too
+      summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left. Refused if no other node can take the clients or the leadership; what_if checks that too
       tags:
         - Members
       x-right: pool.change

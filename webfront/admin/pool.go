@@ -72,7 +72,7 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
 			Summary: "Make a node hand its clients and the leadership over to the others; " +
 				"the answer comes when it has none left. " +
-				"Refused if they have no other node, which what_if checks too"},
+				"Refused if no other node can take the clients or the leadership; what_if checks that too"},
 		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
 			Summary: "Make a drained node accept clients again"},
 		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: Shed{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,

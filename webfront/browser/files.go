@@ -126,7 +126,8 @@ func (c *call) receiveFile(inOneRequest bool) error {
 			defer fs.Forget(k)
 		}
 		if err == nil && have < size {
-			return chat.Refuse(chat.CodeUnavailable, "only %d of %d bytes have arrived: send the file again", have, size)
+			return chat.Refuse(chat.CodeUnavailable,
+				"only %d of %d bytes have arrived: send the file again", have, size)
 		}
 	}
 	if err != nil || have < size {

@@ -34,7 +34,8 @@ func abortUpload(t *testing.T, address string, settings *tls.Config, authorizati
 	if err := errors.Join(err, connection.(*tls.Conn).CloseWrite()); err != nil {
 		t.Fatal(err)
 	}
-	if answer, err := io.ReadAll(connection); !strings.Contains(string(answer), "only 3 of 6 bytes") {
+	answer, err := io.ReadAll(connection)
+	if !strings.HasPrefix(string(answer), "HTTP/1.1 503") || !strings.Contains(string(answer), "only 3 of 6 bytes") {
 		t.Fatalf("an aborted upload gets %q, %v", answer, err)
 	}
 }

@@ -70,7 +70,7 @@ type Node struct {
 	adapters []compliance.Kind // besides the built-in ones
 	timing   timing
 
-	ineffectiveSettings []string // the warnings of cfg.Ineffective, which may read files
+	ineffectiveSettings []string // computed once, because cfg.Ineffective may read files
 
 	admission *admission.Queue
 	newest    atomic.Pointer[submitted] // the last request that was submitted
