@@ -2,11 +2,17 @@ package search
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
+
+	index_api "github.com/blevesearch/bleve_index_api"
+	zap "github.com/blevesearch/zapx/v17"
 
 	"parley/internal/testutil/diskscan"
 	"parley/internal/text/compliancequery"
@@ -43,6 +49,35 @@ func idsOf(hits []Hit) (ids []uint64) {
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+// Bleve would take a file for the typical document, and reserve its size for each message of the next batch.
+func TestFileDoesNotInflateTheNextBatch(t *testing.T) {
+	var orders strings.Builder
+	for i := range 5000 {
+		fmt.Fprintf(&orders, "%x\n", sha256.Sum224(fmt.Append(nil, i)))
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Bleve keeps its estimate in a sync.Pool
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	allocatedFor := func(texts ...string) uint64 {
+		var documents []index_api.Document
+		for i, text := range texts {
+			read := fileDocument(&event.FileRead{File: event.FileID(fmt.Sprint(i)), Text: text})
+			read.AddIDField()
+			documents = append(documents, read)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		if _, _, err := new(zap.ZapPlugin).New(documents); err != nil {
+			t.Fatal(err)
+		}
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	allocatedFor(orders.String())
+	if allocated := allocatedFor(slices.Repeat([]string{"good morning"}, 100)...); allocated > 4<<20 {
+		t.Errorf("100 short texts took %d MiB after a file", allocated>>20)
+	}
 }
 
 // The index narrows a search down to few files, and never loses one that has the words.

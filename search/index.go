@@ -16,6 +16,7 @@ import (
 	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	"github.com/blevesearch/bleve/v2/mapping"
+	zap "github.com/blevesearch/zapx/v17"
 	bolt "go.etcd.io/bbolt/errors"
 
 	"parley/internal/base/panics"
@@ -57,6 +58,10 @@ const (
 	// well is how long an index works after a rebuild until its next failure counts as the first.
 	well = time.Hour
 )
+
+// Bleve would size the buffer of a new segment by the documents of the last batch of any index in the process. After
+// one shared file, a batch of short messages would get gigabytes. With this factor, the buffer grows as it is filled.
+func init() { zap.NewSegmentBufferNumResultsFactor = 0 }
 
 // retryAfter is shorter in a test.
 var retryAfter = 2 * time.Second
