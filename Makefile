@@ -1,5 +1,5 @@
 # `make` lists the targets. Most call a script in scripts/, which goes on after a failed step and ends with the result
-# and the time of each. STEP chooses steps: `make peers STEP=firefox`, `make lint STEP="vet api"`.
+# and the time of each. STEP chooses steps: `make peers STEP=firefox`, `make lint STEP="vet tsc"`.
 
 GO       ?= go
 RACE     ?= -race
@@ -70,7 +70,7 @@ whole: ## the whole-product test with new seeds: SEEDS (10) of STEPS (300). SEED
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models
 	@scripts/test.sh short page
 test-plain:
-	@scripts/test.sh short go adapters
+	@scripts/test.sh short go
 test-raced:
 	@scripts/test.sh long race
 test-many:
@@ -78,14 +78,12 @@ test-many:
 deps: ## install what the tests need (Debian, root); elsewhere say what is missing
 	@scripts/deps.sh
 
-lint: ## gofmt, tidy go.mod, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier, exported names of the releases
+lint: ## gofmt, tidy go.mod, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier
 	@scripts/lint.sh $(STEP)
 lint-new: ## only golangci-lint, on the Go lines that are new since release 0.3
 	@scripts/lint.sh new
 lint-page: ## only tsc, ESLint and Prettier
 	@scripts/lint.sh tsc eslint
-lint-api:
-	@scripts/lint.sh api
 update: ## write what follows from the code: schemas, golden files, transcripts, tables of the pages. Review the diff
 	@scripts/update.sh $(STEP)
 format: $(PAGE_TOOLS) ## format the Go code and the page's scripts

@@ -1,5 +1,3 @@
-//go:build !adapters01
-
 package compliance
 
 import "parley/log/event"

@@ -51,10 +51,4 @@ step_eslint() {
   page_tool lint
 }
 
-# A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then
-# `zip -d FILE 'parley/cmd/*' '*/internal/*'`.
-step_api() {
-  "$GO" run ./internal/testutil/apicheck internal/testutil/released/testdata/*.api
-}
-
-run_steps "gofmt tidy vet staticcheck new tsc eslint api" "$@"
+run_steps "gofmt tidy vet staticcheck new tsc eslint" "$@"

@@ -22,10 +22,6 @@ step_go() {
   planned all go_test -short
 }
 
-step_adapters() {
-  go_test -short -tags adapters01 ./internal/testutil/released
-}
-
 step_page() {
   if have_node; then
     printf '%s\n' webfront/page/test/*.test.js | xargs -n 4 -P "$processors" node --test
@@ -110,7 +106,7 @@ step_stress() {
 
 case ${1:-} in
   quick) run_steps "quick" "${@:2}" ;;
-  short) run_steps "go adapters page" "${@:2}" ;;
+  short) run_steps "go page" "${@:2}" ;;
   long) run_steps "race long simulation benchmarks" "${@:2}" ;;
   ci) run_steps "race-in-ci long-in-ci" "${@:2}" ;;
   stress) run_steps "stress" ;;

@@ -19,10 +19,11 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/admin/internal/officer"
 )
 
@@ -31,7 +32,7 @@ var ErrNotLeader = fmt.Errorf("this node does not lead: %w", chat.ErrUnavailable
 
 // API is the handler.
 type API struct {
-	Options
+	core.Options
 	core         *core.Server
 	mux          *http.ServeMux
 	table        []core.Route
@@ -40,7 +41,7 @@ type API struct {
 }
 
 // New returns the API. It serves the paths that begin with Prefix.
-func New(o Options) (*API, error) {
+func New(o core.Options) (*API, error) {
 	a := &API{Options: o, mux: http.NewServeMux(), listCounting: maxListCounting}
 	var err error
 	if a.core, err = core.New(&a.Options); err != nil {
@@ -48,9 +49,9 @@ func New(o Options) (*API, error) {
 	}
 	a.table = core.Explained(a.routes())
 	for _, r := range a.table {
-		a.mux.Handle(r.Method+" "+Prefix+r.Path, a.core.Handler(r))
+		a.mux.Handle(r.Method+" "+adminapi.Prefix+r.Path, a.core.Handler(r))
 	}
-	a.mux.HandleFunc(Prefix+"/", func(w http.ResponseWriter, r *http.Request) {
+	a.mux.HandleFunc(adminapi.Prefix+"/", func(w http.ResponseWriter, r *http.Request) {
 		refusal := chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path)
 		answer.WriteProblem(w, refusal.Because(chat.CauseUnknownRoute, ""))
 	})

@@ -19,12 +19,14 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 const token = "parley_test-token"
@@ -41,16 +43,16 @@ type fixture struct {
 	prover *fakeProver
 }
 
-func newFixture(t *testing.T, change ...func(*admin.Options)) *fixture {
+func newFixture(t *testing.T, change ...func(*core.Options)) *fixture {
 	t.Helper()
 	return fixtureOf(t, admintest.New(t, ""), change...)
 }
 
-func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*admin.Options)) *fixture {
+func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*core.Options)) *fixture {
 	t.Helper()
 	prover := new(fakeProver)
-	o := admin.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: p.Now, NewID: p.NewID, Timeline: p.Timeline, History: p.History, Traces: p.Traces, Index: p.Index,
-		DigestMD5: true, Credentials: []admin.Credential{{Name: "boss", SHA256: hashOf(token)}}}
+	o := core.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: p.Now, NewID: p.NewID, Timeline: p.Timeline, History: p.History, Traces: p.Traces, Index: p.Index,
+		DigestMD5: true, Credentials: []core.Credential{{Name: "boss", SHA256: hashOf(token)}}}
 	o.Reviews = p.ReviewQueue
 	for _, c := range change {
 		c(&o)
@@ -65,7 +67,7 @@ func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*admin.Options)) 
 // do sends a request as administrator boss. body is JSON or empty.
 func (f *fixture) do(method, path, body string, header ...string) *httptest.ResponseRecorder {
 	f.t.Helper()
-	r := httptest.NewRequest(method, admin.Prefix+path, strings.NewReader(body))
+	r := httptest.NewRequest(method, adminapi.Prefix+path, strings.NewReader(body))
 	r.Header.Set("Authorization", "Bearer "+token)
 	if body != "" {
 		r.Header.Set("Content-Type", "application/json")
@@ -91,7 +93,7 @@ func (f *fixture) asDeclared(r *http.Request, w *httptest.ResponseRecorder) {
 		return
 	}
 	for _, rt := range admin.Routes(f.api) {
-		if rt.Method != r.Method || r.Pattern != rt.Method+" "+admin.Prefix+rt.Path || rt.Out == nil || rt.Lines {
+		if rt.Method != r.Method || r.Pattern != rt.Method+" "+adminapi.Prefix+rt.Path || rt.Out == nil || rt.Lines {
 			continue
 		}
 		if w.Code != rt.Status {
@@ -119,10 +121,10 @@ func want[T any](f *fixture, status int, method, path, body string, header ...st
 }
 
 // refused sends a request that must be refused with a code.
-func (f *fixture) refused(status int, code chat.Code, method, path, body string, header ...string) admin.Problem {
+func (f *fixture) refused(status int, code chat.Code, method, path, body string, header ...string) adminapi.Problem {
 	f.t.Helper()
 	before := f.head()
-	p := want[admin.Problem](f, status, method, path, body, header...)
+	p := want[adminapi.Problem](f, status, method, path, body, header...)
 	if p.Code != string(code) || p.Status != status || p.Detail == "" || p.Title == "" {
 		f.t.Errorf("%s %s: problem %+v, want code %s", method, path, p, code)
 	}
@@ -165,7 +167,7 @@ func TestAuthentication(t *testing.T) {
 			t.Errorf("Authorization %q: %d %s", h, w.Code, w.Body)
 		}
 	}
-	p := want[admin.PoolInfo](f, 200, "GET", "/pool", "", "Authorization", "bearer "+token)
+	p := want[adminapi.PoolInfo](f, 200, "GET", "/pool", "", "Authorization", "bearer "+token)
 	if p.Domain != admintest.Domain || p.Leader != "n1" || !p.Formed || p.PoolURI != "sip:parley@contoso.test" {
 		t.Errorf("pool: %+v", p)
 	}
@@ -176,7 +178,7 @@ func TestRoutesArePrivate(t *testing.T) {
 	f := newFixture(t)
 	node := &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{}}}}
 	for _, rt := range admin.Routes(f.api) {
-		method, path := rt.Method, admin.Prefix+pathParam.ReplaceAllString(rt.Path, "n1")
+		method, path := rt.Method, adminapi.Prefix+pathParam.ReplaceAllString(rt.Path, "n1")
 		for name, state := range map[string]*tls.ConnectionState{"nobody": nil, "unverified": {PeerCertificates: []*x509.Certificate{{}}}, "node": node} {
 			r := httptest.NewRequest(method, path, nil)
 			r.TLS = state
@@ -233,11 +235,11 @@ func TestRooms(t *testing.T) {
 	f.refused(413, chat.CodeTooLarge, "POST", "/rooms", `{"name":"X","category":"General","description":"`+strings.Repeat("x", 2<<20)+`"}`)
 	f.refused(409, chat.CodeConflict, "DELETE", "/categories/General", "")
 
-	if rm := want[admin.Removed](f, 200, "DELETE", "/rooms/Ops", ""); rm.Removed != "Ops" || f.at(rm.Offset).Kind() != event.KindRoomRemoved {
+	if rm := want[adminapi.Removed](f, 200, "DELETE", "/rooms/Ops", ""); rm.Removed != "Ops" || f.at(rm.Offset).Kind() != event.KindRoomRemoved {
 		t.Errorf("removed: %+v", rm)
 	}
 	f.refused(404, chat.CodeNotFound, "DELETE", "/rooms/Ops", "")
-	want[admin.Removed](f, 200, "DELETE", "/categories/General", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/categories/General", "")
 }
 
 func TestRoomFilters(t *testing.T) {
@@ -336,7 +338,7 @@ func TestUsers(t *testing.T) {
 	if us := want[[]objects.User](f, 200, "GET", "/users?filter=bob", ""); len(us) != 1 || us[0].PasswordSet {
 		t.Errorf("filtered: %+v", us)
 	}
-	want[admin.Removed](f, 200, "DELETE", "/users/bob", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/users/bob", "")
 	if us := want[[]objects.User](f, 200, "GET", "/users", ""); len(us) != 1 {
 		t.Errorf("after removal: %+v", us)
 	}
@@ -355,11 +357,11 @@ func TestWhatIf(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	before := f.head()
-	w := want[admin.WhatIf](f, 200, "POST", "/rooms?what_if=true", `{"name":"X","category":"General"}`)
+	w := want[adminapi.WhatIf](f, 200, "POST", "/rooms?what_if=true", `{"name":"X","category":"General"}`)
 	if !w.WhatIf || len(w.Events) != 1 || !bytes.Contains(w.Events[0], []byte(`"kind":"room_created","by":"admin:boss"`)) {
 		t.Errorf("what if: %+v", w)
 	}
-	want[admin.WhatIf](f, 200, "DELETE", "/users/alice?what_if=true", "")
+	want[adminapi.WhatIf](f, 200, "DELETE", "/users/alice?what_if=true", "")
 	want[map[string]any](f, 200, "DELETE", "/members/n1?what_if=true", "")
 	if f.head() != before {
 		t.Error("asking what if wrote to the log")
@@ -373,9 +375,9 @@ func TestIdempotency(t *testing.T) {
 	f.town()
 	twice := func(status, again int, method, path, body string) (a, b map[string]any) {
 		t.Helper()
-		a = want[map[string]any](f, status, method, path, body, admin.KeyHeader, "k-"+method+path)
+		a = want[map[string]any](f, status, method, path, body, adminapi.KeyHeader, "k-"+method+path)
 		head := f.head()
-		b = want[map[string]any](f, again, method, path, body, admin.KeyHeader, "k-"+method+path)
+		b = want[map[string]any](f, again, method, path, body, adminapi.KeyHeader, "k-"+method+path)
 		if f.head() != head {
 			t.Errorf("%s %s took effect twice", method, path)
 		}
@@ -395,12 +397,12 @@ func TestIdempotency(t *testing.T) {
 	twice(200, 200, "DELETE", "/users/carol", "")
 
 	// The key of another request is a conflict, and without a key a request is new.
-	f.refused(409, chat.CodeConflict, "DELETE", "/rooms/Z", "", admin.KeyHeader, "k-DELETE/rooms/Y")
+	f.refused(409, chat.CodeConflict, "DELETE", "/rooms/Z", "", adminapi.KeyHeader, "k-DELETE/rooms/Y")
 	f.refused(404, chat.CodeNotFound, "DELETE", "/rooms/Y", "")
-	want[objects.Category](f, 201, "POST", "/categories", `{"name":"P"}`, admin.KeyHeader, "same")
-	f.refused(409, chat.CodeConflict, "POST", "/categories", `{"name":"Q"}`, admin.KeyHeader, "same")
-	f.refused(409, chat.CodeConflict, "DELETE", "/categories/P", "", admin.KeyHeader, "same")
-	f.refused(400, chat.CodeInvalid, "POST", "/categories", `{"name":"R"}`, admin.KeyHeader, strings.Repeat("k", 256))
+	want[objects.Category](f, 201, "POST", "/categories", `{"name":"P"}`, adminapi.KeyHeader, "same")
+	f.refused(409, chat.CodeConflict, "POST", "/categories", `{"name":"Q"}`, adminapi.KeyHeader, "same")
+	f.refused(409, chat.CodeConflict, "DELETE", "/categories/P", "", adminapi.KeyHeader, "same")
+	f.refused(400, chat.CodeInvalid, "POST", "/categories", `{"name":"R"}`, adminapi.KeyHeader, strings.Repeat("k", 256))
 }
 
 // If somebody else changes the room between reading and writing, both changes take effect.
@@ -431,7 +433,7 @@ func TestUnavailable(t *testing.T) {
 	if w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
 	}
-	f.refused(503, chat.CodeUnavailable, "DELETE", "/users/alice@elsewhere.test", "", admin.KeyHeader, "k")
+	f.refused(503, chat.CodeUnavailable, "DELETE", "/users/alice@elsewhere.test", "", adminapi.KeyHeader, "k")
 }
 
 func TestUnknownPath(t *testing.T) {
@@ -447,7 +449,7 @@ func TestUnknownPath(t *testing.T) {
 }
 
 // problemIn reads the problem in an answer.
-func problemIn(t *testing.T, w *httptest.ResponseRecorder) (p admin.Problem) {
+func problemIn(t *testing.T, w *httptest.ResponseRecorder) (p adminapi.Problem) {
 	t.Helper()
 	if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil {
 		t.Fatalf("%v in %s", err, w.Body)
@@ -458,9 +460,9 @@ func problemIn(t *testing.T, w *httptest.ResponseRecorder) (p admin.Problem) {
 // A source that guesses tokens waits longer each time. A source with a valid token does not wait.
 func TestGuesses(t *testing.T) {
 	guard := new(passwords.Guard)
-	f := newFixture(t, func(o *admin.Options) { o.Guard = guard })
+	f := newFixture(t, func(o *core.Options) { o.Guard = guard })
 	ask := func(from, token string) *httptest.ResponseRecorder {
-		r := httptest.NewRequest("GET", admin.Prefix+"/rooms", nil)
+		r := httptest.NewRequest("GET", adminapi.Prefix+"/rooms", nil)
 		r.RemoteAddr = from + ":1"
 		r.Header.Set("Authorization", "Bearer "+token)
 		w := httptest.NewRecorder()

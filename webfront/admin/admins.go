@@ -10,20 +10,21 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) adminRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []Admin{}, Handle: a.listAdmins},
-		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: Admin{}, Handle: a.getAdmin},
-		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: AdminChange{}, Out: Admin{},
+		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []adminapi.Admin{}, Handle: a.listAdmins},
+		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: adminapi.Admin{}, Handle: a.getAdmin},
+		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: adminapi.AdminChange{}, Out: adminapi.Admin{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
 			Summary: "Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing"},
 	}
@@ -31,7 +32,7 @@ func (a *API) adminRoutes() []core.Route {
 
 func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	c := core.CallerOf(r)
-	out := Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
+	out := adminapi.Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
 	if a.allNodesRun06() { // else the console leaves out the parameters download and cover, which older nodes refuse
 		w.Header().Set("Parley-Follows-Downloads", "true")
 	}
@@ -51,7 +52,7 @@ func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) allNodesRun06() bool {
 	s := a.Pool.State()
-	return s.Uses(event.Format06) || !slices.ContainsFunc(a.Pool.Members(), func(member Member) bool {
+	return s.Uses(event.Format06) || !slices.ContainsFunc(a.Pool.Members(), func(member adminapi.Member) bool {
 		node, started := s.Node(member.ID)
 		return !started || !event.Knows(node.Version, event.Format06)
 	})
@@ -88,8 +89,8 @@ func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error
 	return p, nil
 }
 
-func (a *API) showAdmin(s *chat.State, p event.Principal) Admin {
-	out := Admin{Admin: p, Roles: names(s.AdminRoles(p))}
+func (a *API) showAdmin(s *chat.State, p event.Principal) adminapi.Admin {
+	out := adminapi.Admin{Admin: p, Roles: names(s.AdminRoles(p))}
 	for _, n := range a.core.NamesByHash {
 		if p == event.Principal("admin:"+n) {
 			out.Configured = true
@@ -124,11 +125,11 @@ func (a *API) admins(s *chat.State) map[event.Principal]bool {
 
 func (a *API) listAdmins(w http.ResponseWriter, _ *http.Request) error {
 	s := a.Pool.State()
-	out := []Admin{}
+	out := []adminapi.Admin{}
 	for p := range a.admins(s) {
 		out = append(out, a.showAdmin(s, p))
 	}
-	slices.SortFunc(out, func(x, y Admin) int { return strings.Compare(string(x.Admin), string(y.Admin)) })
+	slices.SortFunc(out, func(x, y adminapi.Admin) int { return strings.Compare(string(x.Admin), string(y.Admin)) })
 	return answer.JSON(w, http.StatusOK, out)
 }
 
@@ -145,7 +146,7 @@ func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, out)
 }
 
-func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c *AdminChange) error {
+func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.AdminChange) error {
 	s := a.Pool.State()
 	p, err := a.adminOrAccount(s, r.PathValue("admin"))
 	if err != nil {
@@ -164,7 +165,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 				p, hint, account.Address()).About(p)
 		}
 		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
-		w.Header().Add(WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
 	}
 	warnOfAccount(w, r.PathValue("admin"), p)
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
@@ -202,13 +203,13 @@ func changeRoles(c core.Caller, p event.Principal, old []string, change *objects
 }
 
 func (a *API) tokenRoutes() []core.Route {
-	rs := resource[registry.Token, Token, TokenChange, *TokenChange]{
+	rs := resource[registry.Token, adminapi.Token, adminapi.TokenChange, *adminapi.TokenChange]{
 		Resource: a.tokens(), a: a, complete: a.completeTokenRoles}
 	return append(rs.routes(), a.ownTokenRoutes()...)
 }
 
-func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *TokenChange] {
-	return &objects.Resource[registry.Token, Token, TokenChange, *TokenChange]{
+func (a *API) tokens() *objects.Resource[registry.Token, adminapi.Token, adminapi.TokenChange, *adminapi.TokenChange] {
+	return &objects.Resource[registry.Token, adminapi.Token, adminapi.TokenChange, *adminapi.TokenChange]{
 		Path: "/admin-tokens", Key: "token", Noun: "token", Identity: "GUID",
 		Read: roles.AdminRead, Create: roles.AdminChange, Remove: roles.AdminChange,
 		Lists: "Tokens of administrators", Makes: "Issue a token", Drops: "Revoke a token; after the answer no node accepts it",
@@ -234,12 +235,12 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 			}
 			return out, nil
 		},
-		Order:    func(t Token) string { return string(t.Admin) + " " + t.IssuedAt },
+		Order:    func(t adminapi.Token) string { return string(t.Admin) + " " + t.IssuedAt },
 		ID:       func(t registry.Token) string { return string(t.ID) },
 		Name:     func(t registry.Token) string { return string(t.ID) },
 		Revision: func(t registry.Token) event.Offset { return t.Revision },
-		Show: func(v objects.View, t registry.Token) Token {
-			out := Token{Token: t.ID, Admin: t.Admin, Roles: names(v.State.AdminRoles(t.Admin)), Description: t.Description, IssuedAt: t.Issued.String(),
+		Show: func(v objects.View, t registry.Token) adminapi.Token {
+			out := adminapi.Token{Token: t.ID, Admin: t.Admin, Roles: names(v.State.AdminRoles(t.Admin)), Description: t.Description, IssuedAt: t.Issued.String(),
 				IssuedBy: t.By, Revision: t.Revision, Expired: t.Expires != 0 && a.Now() >= t.Expires}
 			out.Parent = t.Parent
 			if t.Expires != 0 {
@@ -248,12 +249,12 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 			return out
 		},
 		Make: a.issue,
-		Made: func(_ *chat.State, _ *TokenChange, out chat.Result) string { return string(out.Token) },
+		Made: func(_ *chat.State, _ *adminapi.TokenChange, out chat.Result) string { return string(out.Token) },
 		Drop: func(t registry.Token, _ url.Values) (chat.Command, error) { return &chat.RevokeToken{Token: t.ID}, nil },
 	}
 }
 
-func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
+func (a *API) issue(s *chat.State, c *adminapi.TokenChange) (chat.Command, error) {
 	if c.Admin == nil || c.SHA256 == nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "a new token needs admin and sha256")
 	}

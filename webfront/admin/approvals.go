@@ -10,29 +10,30 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) approvalRoutes() []core.Route {
 	const rule, one = "/approval-rule", "/approvals/{approval}"
 	return []core.Route{
 		{Method: "GET", Path: rule, Right: roles.AdminRead, Summary: "Whether erasing needs a second administrator",
-			Out: ApprovalRule{}, Handle: a.getApprovalRule},
-		{Method: "POST", Path: rule, Right: roles.AdminChange, In: struct{}{}, Out: ApprovalRule{}, Params: []core.Param{core.WhatIf}, Handle: a.setApprovals,
+			Out: adminapi.ApprovalRule{}, Handle: a.getApprovalRule},
+		{Method: "POST", Path: rule, Right: roles.AdminChange, In: struct{}{}, Out: adminapi.ApprovalRule{}, Params: []core.Param{core.WhatIf}, Handle: a.setApprovals,
 			Summary: "Turn approvals on: what erases, or ends what keeps or archives messages, is then answered with the problem waits_for_approval"},
-		{Method: "DELETE", Path: rule, Right: roles.AdminChange, Out: ApprovalRule{}, Params: []core.Param{core.WhatIf}, Handle: a.setApprovals, Summary: "Ask to turn approvals off"},
-		{Method: "GET", Path: "/approvals", Right: roles.AdminRead, Summary: "Requests that wait for a second administrator, oldest first", Out: []Approval{},
+		{Method: "DELETE", Path: rule, Right: roles.AdminChange, Out: adminapi.ApprovalRule{}, Params: []core.Param{core.WhatIf}, Handle: a.setApprovals, Summary: "Ask to turn approvals off"},
+		{Method: "GET", Path: "/approvals", Right: roles.AdminRead, Summary: "Requests that wait for a second administrator, oldest first", Out: []adminapi.Approval{},
 			Params: []core.Param{core.ResultSize}, Handle: a.listApprovals},
-		{Method: "POST", Path: one + "/approve", Right: roles.ApprovalDecide, In: struct{}{}, Out: ApprovalEnded{},
+		{Method: "POST", Path: one + "/approve", Right: roles.ApprovalDecide, In: struct{}{}, Out: adminapi.ApprovalEnded{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.approve),
 			Summary: "Approve the request of another administrator; the change is made at once"},
-		{Method: "DELETE", Path: one, Right: roles.ApprovalDecide, Out: ApprovalEnded{},
+		{Method: "DELETE", Path: one, Right: roles.ApprovalDecide, Out: adminapi.ApprovalEnded{},
 			Params: []core.Param{core.WhatIf},
 			Handle: a.dropApproval, Summary: "Decline a request, or withdraw your own"},
 	}
@@ -41,7 +42,7 @@ func (a *API) approvalRoutes() []core.Route {
 func (a *API) getApprovalRule(w http.ResponseWriter, r *http.Request) error {
 	s := a.Pool.State()
 	rule, on := s.ApprovalRule()
-	out := ApprovalRule{On: on, By: rule.By, Waiting: a.core.CountOpen(r),
+	out := adminapi.ApprovalRule{On: on, By: rule.By, Waiting: a.core.CountOpen(r),
 		Administrators: append([]event.Principal{}, s.Administrators(a.core.Configured(), a.Now())...)}
 	if on {
 		out.Since = rule.Since.String()
@@ -60,8 +61,8 @@ func (a *API) setApprovals(w http.ResponseWriter, r *http.Request) error {
 }
 
 // showApproval returns a request, with an error if its effect is unknown. The caller must own s.
-func (a *API) showApproval(ctx context.Context, s *chat.State, x *chat.Approval) (Approval, error) {
-	out := Approval{Approval: x.Number, Applicant: x.Applicant, AskedAt: x.At.String(), Expires: x.Expires.String(),
+func (a *API) showApproval(ctx context.Context, s *chat.State, x *chat.Approval) (adminapi.Approval, error) {
+	out := adminapi.Approval{Approval: x.Number, Applicant: x.Applicant, AskedAt: x.At.String(), Expires: x.Expires.String(),
 		What: strings.Join(x.What, "; "), Reason: x.Reason, Reach: x.Reach, State: "waiting",
 		Approvers: []event.Principal{}}
 	plan, err := a.core.PlanOf(x.Number)
@@ -102,7 +103,7 @@ func (a *API) OpenApprovals() int {
 }
 
 func (a *API) listApprovals(w http.ResponseWriter, r *http.Request) error {
-	s, out := a.Pool.Scratch(), []Approval{}
+	s, out := a.Pool.Scratch(), []adminapi.Approval{}
 	all := a.core.Waiting(s, r)
 	from, to, err := core.PageOf(w, r, len(all))
 	if err != nil {
@@ -149,7 +150,7 @@ func (a *API) dropApproval(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.core.Submit(w, r, o, &chat.DropApproval{Approval: x.Number}, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, ApprovalEnded{Approval: x.Number, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.ApprovalEnded{Approval: x.Number, Offset: out.Offset})
 	})
 }
 
@@ -157,7 +158,7 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 	s := a.Pool.State()
 	asked, err := approvalIn(s, r)
 	done := func(at event.Offset, note string) error {
-		return answer.JSON(w, http.StatusOK, ApprovalEnded{Approval: asked.Number, Offset: at, Note: note})
+		return answer.JSON(w, http.StatusOK, adminapi.ApprovalEnded{Approval: asked.Number, Offset: at, Note: note})
 	}
 	if err != nil {
 		e, err := a.core.Repeated(r, o, err)

@@ -8,36 +8,37 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/export/exportformat"
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/admin/core"
 )
 
 // twoAdmins is a place with approvals. The second result has the header of the second administrator.
 func twoAdmins(t *testing.T) (*place, []string) {
 	p := newPlace(t, true)
 	second := as(p.issue("ann", "administrator"))
-	want[admin.ApprovalRule](p.fixture, 200, "POST", "/approval-rule", "{}")
+	want[adminapi.ApprovalRule](p.fixture, 200, "POST", "/approval-rule", "{}")
 	return p, second
 }
 
 // asks sends a change that must wait, and returns its request.
-func (f *fixture) asks(method, path, body string) admin.Approval {
+func (f *fixture) asks(method, path, body string) adminapi.Approval {
 	f.t.Helper()
-	p := want[admin.Problem](f, 409, method, path, body)
-	all := want[[]admin.Approval](f, 200, "GET", "/approvals", "")
+	p := want[adminapi.Problem](f, 409, method, path, body)
+	all := want[[]adminapi.Approval](f, 200, "GET", "/approvals", "")
 	if p.Code != answer.CodeWaits || len(all) == 0 || !strings.Contains(p.Detail, fmt.Sprint("approval approve ", all[len(all)-1].Approval)) {
 		f.t.Fatalf("%s %s: %+v, and these wait: %+v", method, path, p, all)
 	}
 	return all[len(all)-1]
 }
 
-func approval(a admin.Approval) string { return fmt.Sprintf("/approvals/%d/approve", a.Approval) }
+func approval(a adminapi.Approval) string { return fmt.Sprintf("/approvals/%d/approve", a.Approval) }
 
 // What the history says at the approval counts, and the filter rests nowhere.
 func TestApprovedRemoval(t *testing.T) {
@@ -45,7 +46,7 @@ func TestApprovedRemoval(t *testing.T) {
 	id := p.say("alice", "card 4000123412341234")
 	p.say("bob", "thanks")
 	const path, body = "/rooms/Desk" + rm, `{"filter":"4000123412341234","replace_message":"gone"}`
-	if w := want[admin.WhatIf](p.fixture, 200, "POST", path+"?what_if=true", body); !slices.Equal(w.NeedsApproval, []string{`erase 1 message of room "Desk" (id 1), and put a text in their place`}) {
+	if w := want[adminapi.WhatIf](p.fixture, 200, "POST", path+"?what_if=true", body); !slices.Equal(w.NeedsApproval, []string{`erase 1 message of room "Desk" (id 1), and put a text in their place`}) {
 		t.Errorf("what if: %q", w.NeedsApproval)
 	}
 	tried := p.head()
@@ -64,12 +65,12 @@ func TestApprovedRemoval(t *testing.T) {
 	if f := p.refused(409, chat.CodeConflict, "POST", approval(a), "{}", second...); f.Rule != chat.RuleHold {
 		t.Errorf("under a hold: %+v", f)
 	}
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(p.asks("DELETE", "/holds/all?reason=settled", "")), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(p.asks("DELETE", "/holds/all?reason=settled", "")), "{}", second...)
 	release := p.head() - 4
 	p.refused(403, chat.CodeForbidden, "POST", approval(a), "{}")
-	retried := append(second, admin.KeyHeader, "once")
+	retried := append(second, adminapi.KeyHeader, "once")
 	for range 2 {
-		want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", retried...)
+		want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", retried...)
 	}
 	p.refused(404, chat.CodeNotFound, "POST", approval(a), "{}", second...)
 	p.has("gone", "thanks", "gone", "also 4000123412341234")
@@ -83,18 +84,18 @@ func TestApprovedRooms(t *testing.T) {
 	a := p.asks("POST", "/rooms/Desk/clear?reason=old", `{"end_date":"2200-01-01T00:00:00Z"}`)
 	p.pool.Advance(time.Second)
 	p.say("alice", "after")
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", second...)
 	p.has("after")
 	a = p.asks("DELETE", "/rooms/Desk?reason=closed", "")
 	p.say("bob", "bye")
 	p.refused(409, chat.CodeConflict, "POST", approval(a), "{}", second...) // nobody has asked to erase that
 	a = p.asks("DELETE", "/rooms/Desk?reason=closed", "")
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(a), "{}", second...)
 	p.refused(404, chat.CodeNotFound, "GET", "/rooms/Desk", "")
 
 	a = p.asks("DELETE", "/approval-rule?reason=enough", "")
 	p.pool.Advance(chat.ApprovalFor)
-	if rule := want[admin.ApprovalRule](p.fixture, 200, "GET", "/approval-rule", ""); !rule.On || rule.Waiting != 0 {
+	if rule := want[adminapi.ApprovalRule](p.fixture, 200, "GET", "/approval-rule", ""); !rule.On || rule.Waiting != 0 {
 		t.Errorf("after a week: %+v", rule)
 	}
 	p.refused(409, chat.CodeConflict, "POST", approval(a), "{}", second...)
@@ -102,22 +103,22 @@ func TestApprovedRooms(t *testing.T) {
 
 // The reason reaches the request from routes that make their origin or their parameter themselves.
 func TestApprovedWallAndLink(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
+	f := newFixture(t, func(o *core.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()
 	second := as(f.issue("carol@contoso.test", "administrator"))
 	want[any](f, 201, "POST", "/walls", `{"name":"Great","between":"alice","and":"bob"}`)
-	want[admin.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
-	want[admin.ApprovalEnded](f, 200, "POST", approval(f.asks("DELETE", "/walls/Great?reason=merged", "")), "{}", second...)
+	want[adminapi.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
+	want[adminapi.ApprovalEnded](f, 200, "POST", approval(f.asks("DELETE", "/walls/Great?reason=merged", "")), "{}", second...)
 	f.refused(404, chat.CodeNotFound, "GET", "/walls/Great", "")
 
-	p := want[admin.Problem](f, 409, "POST", "/users/carol/password-link?reason=forgotten", "{}")
+	p := want[adminapi.Problem](f, 409, "POST", "/users/carol/password-link?reason=forgotten", "{}")
 	if !strings.Contains(p.Detail, "Keep the link https://chat.contoso.test/#password=") || len(slices.Collect(f.pool.State().SignIns("sip:carol@contoso.test"))) > 0 {
 		t.Errorf("the link is not shown, or works already: %s", p.Detail)
 	}
 	if p.Cause != chat.CausePasswordLink || !strings.HasPrefix(p.Subject, "https://chat.contoso.test/#password=") {
 		t.Errorf("cause %q, subject %q", p.Cause, p.Subject)
 	}
-	p = want[admin.Problem](f, 400, "POST", "/users/carol/password-link", "{}")
+	p = want[adminapi.Problem](f, 400, "POST", "/users/carol/password-link", "{}")
 	if p.Cause != chat.CauseNeedsReason || !strings.Contains(p.Subject, "carol") {
 		t.Errorf("without a reason: cause %q, subject %q", p.Cause, p.Subject)
 	}
@@ -153,19 +154,19 @@ func TestImportAsksForAChangeOfHeldAuthors(t *testing.T) {
 	f.imported("Old", nil, "alice")
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
 	second := as(f.issue("ann", "administrator"))
-	want[admin.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
+	want[adminapi.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
 	var file strings.Builder
-	w := transfer.NewWriter(func(line []byte) error {
+	w := exportformat.NewWriter(func(line []byte) error {
 		_, err := fmt.Fprintf(&file, "%s\n", line)
 		return err
 	})
 	const alice, bob = "sip:alice@contoso.test", "sip:bob@contoso.test"
 	account := func(user event.Principal) error {
-		return w.Put(&transfer.User{User: user, ID: f.pool.State().People().ID(user), Enabled: true})
+		return w.Put(&exportformat.User{User: user, ID: f.pool.State().People().ID(user), Enabled: true})
 	}
-	err := errors.Join(w.Put(&transfer.Header{Domain: admintest.Domain}), account(alice), account(bob),
-		w.Put(&transfer.FormerAddress{User: alice, Until: until, DisplayName: "Another Alice"}),
-		w.Put(&transfer.FormerAddress{User: bob, Until: until, DisplayName: "Another Bob"}), w.End())
+	err := errors.Join(w.Put(&exportformat.Header{Domain: admintest.Domain}), account(alice), account(bob),
+		w.Put(&exportformat.FormerAddress{User: alice, Until: until, DisplayName: "Another Alice"}),
+		w.Put(&exportformat.FormerAddress{User: bob, Until: until, DisplayName: "Another Bob"}), w.End())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,8 +181,8 @@ func TestImportAsksForAChangeOfHeldAuthors(t *testing.T) {
 	}
 	request := f.asks("POST", "/data/import?reason=old", file.String())
 	f.same("owners before the approval", owners(), "1 1")
-	want[admin.ApprovalEnded](f, 200, "POST", approval(request), "{}", second...)
+	want[adminapi.ApprovalEnded](f, 200, "POST", approval(request), "{}", second...)
 	f.same("owners after the approval", owners(), "2 1")
-	want[transfer.Result](f, 200, "POST", "/data/import", file.String())
+	want[exportformat.Result](f, 200, "POST", "/data/import", file.String())
 	f.same("owners after the import", owners(), "2 2")
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"parley/internal/admin/adminapi"
 )
 
 // Only a node that lacks the route may count as having sent no passwords. Any other refusal leaves the count unknown.
@@ -14,7 +16,7 @@ func TestAttemptsOfANodeThatRefuses(t *testing.T) {
 		}))
 		nodes := NewNodes(nil)
 		nodes.clients["n2"] = server.Client()
-		_, err := nodes.Attempts(t.Context(), Member{ID: "n2", HTTPS: server.Listener.Addr().String()}, "id")
+		_, err := nodes.Attempts(t.Context(), adminapi.Member{ID: "n2", HTTPS: server.Listener.Addr().String()}, "id")
 		if (err != nil) != wantError {
 			t.Errorf("status %d: error %v, want an error: %t", status, err, wantError)
 		}

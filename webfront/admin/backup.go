@@ -3,22 +3,23 @@ package admin
 import (
 	"net/http"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) backupRoutes() []core.Route {
-	return []core.Route{{Method: "GET", Path: "/backup", Right: roles.BackupRun, Recorded: true, Lines: true, Out: BackupPiece{}, Handle: a.backup,
+	return []core.Route{{Method: "GET", Path: "/backup", Right: roles.BackupRun, Recorded: true, Lines: true, Out: adminapi.BackupPiece{}, Handle: a.backup,
 		Summary: "The committed log for a backup, in pieces (/help/operate/backup)",
 		Params: []core.Param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
 			{Name: "files", Kind: "integer",
 				Doc: "also the contents of the files that users have shared after this event; default: none"},
 			{Name: "to", Doc: "where the backup is stored, for the record in the log"},
 			{Name: "anchor", Doc: "what identifies the mount that has the backup, for the record in the log"}}},
-		{Method: "GET", Path: "/backup/last", Right: roles.BackupRun, Out: BackupRun{}, Handle: a.lastBackup,
+		{Method: "GET", Path: "/backup/last", Right: roles.BackupRun, Out: adminapi.BackupRun{}, Handle: a.lastBackup,
 			Summary: "The last backup that the log records",
 			Params: []core.Param{
 				{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"},
@@ -33,8 +34,8 @@ func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	var run BackupRun
-	if history, ok := a.Backups.(BackupHistory); ok {
+	var run adminapi.BackupRun
+	if history, ok := a.Backups.(adminapi.BackupHistory); ok {
 		var err error
 		if run, err = history.Last(r.Context(), r.URL.Query().Get("to")); err != nil {
 			return err
@@ -106,7 +107,7 @@ func (p *pieces) flush() error {
 	if len(p.buf) == 0 {
 		return nil
 	}
-	err := p.out.Add(BackupPiece{Data: p.buf})
+	err := p.out.Add(adminapi.BackupPiece{Data: p.buf})
 	p.buf = p.buf[:0]
 	return err
 }

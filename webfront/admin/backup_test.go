@@ -9,9 +9,10 @@ import (
 	"io"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // copies is a log whose copy is the place after which it was asked for, and many bytes.
@@ -38,7 +39,7 @@ func (copies) Copy(_ context.Context, after string, files *event.Offset, w io.Wr
 	return err
 }
 
-func withBackups(o *admin.Options) { o.Backups = copies{} }
+func withBackups(o *core.Options) { o.Backups = copies{} }
 
 // The pieces join to the copy. A backup of another pool is refused, and a copy that fails says so at its end.
 func TestBackup(t *testing.T) {
@@ -47,7 +48,7 @@ func TestBackup(t *testing.T) {
 	var all []byte
 	lines := 0
 	for d := json.NewDecoder(w.Body); d.More(); lines++ {
-		var p admin.BackupPiece
+		var p adminapi.BackupPiece
 		if err := d.Decode(&p); err != nil {
 			t.Fatal(err)
 		}
@@ -57,7 +58,7 @@ func TestBackup(t *testing.T) {
 		t.Errorf("%d lines, %d bytes, want 4 and %d", lines, len(all), len(want))
 	}
 	for query, want := range map[string]string{"": "0123", "?files=0": " and files after 0", "?after=x&files=7": "x and files after 7"} {
-		var p admin.BackupPiece
+		var p adminapi.BackupPiece
 		if err := json.NewDecoder(f.do("GET", "/backup"+query, "").Body).Decode(&p); err != nil || !bytes.HasPrefix(p.Data, []byte(want)) {
 			t.Errorf("%s: %.30s %v, want %s", query, p.Data, err, want)
 		}

@@ -10,7 +10,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // backupNowRoute needs the right to operate the nodes, not the right to read: the caller gets no content, and a full

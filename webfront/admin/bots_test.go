@@ -6,11 +6,11 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func newBotFixture(t *testing.T) *fixture {
-	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
+	f := newFixture(t, func(o *core.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()
 	want[objects.Room](f, 201, "POST", "/rooms", `{"name":"Lobby","category":"General"}`)
 	return f
@@ -31,8 +31,8 @@ func TestBotOfAWebhookStaysInItsRoom(t *testing.T) {
 	if len(all) != 1 || all[0].Kind != "webhook" || all[0].Room != "Lobby" || all[0].Name != "Disk alerts" {
 		t.Errorf("the bots are %+v", all)
 	}
-	want[admin.SignedOut](f, 200, "DELETE", "/users/disks/sign-ins", "")
-	want[admin.Problem](f, 400, "POST", "/bots/disks/token", `{}`)
+	want[adminapi.SignedOut](f, 200, "DELETE", "/users/disks/sign-ins", "")
+	want[adminapi.Problem](f, 400, "POST", "/bots/disks/token", `{}`)
 	want[adminapi.BotRemoved](f, 200, "DELETE", "/bots/disks", "")
 }
 
@@ -46,10 +46,10 @@ func TestRefusedBotChangesNothing(t *testing.T) {
 		`{"name":" "}`: 400, `{"name":"<ci>"}`: 400, `{"name":"ci","webhook":true}`: 400,
 		`{"name":"ci","room":"Nowhere"}`: 404,
 	} {
-		want[admin.Problem](f, status, "POST", "/bots", body)
+		want[adminapi.Problem](f, status, "POST", "/bots", body)
 	}
-	want[admin.Problem](f, 404, "POST", "/bots/alice/token", `{"all_rooms":true}`)
-	want[admin.Problem](f, 404, "DELETE", "/bots/alice", "")
+	want[adminapi.Problem](f, 404, "POST", "/bots/alice/token", `{"all_rooms":true}`)
+	want[adminapi.Problem](f, 404, "DELETE", "/bots/alice", "")
 	if last := f.last(); last.Offset != before {
 		t.Errorf("a refusal has written %s", last.Kind())
 	}

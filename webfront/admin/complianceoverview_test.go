@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func TestComplianceOverview(t *testing.T) {
@@ -15,8 +15,8 @@ func TestComplianceOverview(t *testing.T) {
 	lobby := f.talk()
 	room, _ := f.pool.State().Room(event.RoomID(lobby))
 	category := room.Info.Category
-	overview := func() admin.ComplianceOverview {
-		return want[admin.ComplianceOverview](f, 200, "GET", "/compliance-overview", "")
+	overview := func() adminapi.ComplianceOverview {
+		return want[adminapi.ComplianceOverview](f, 200, "GET", "/compliance-overview", "")
 	}
 	setFeed := func(name string, info event.FeedInfo) chat.Command { return &chat.SetFeed{Feed: name, Info: info} }
 	gap := func() string {
@@ -51,7 +51,7 @@ func TestComplianceOverview(t *testing.T) {
 
 	want[objects.Hold](f, 200, "PUT", "/holds/open", `{"reason":"a letter"}`)
 	want[objects.Hold](f, 200, "PUT", "/holds/settled", `{"reason":"a letter"}`)
-	want[admin.Removed](f, 200, "DELETE", "/holds/settled?reason=settled", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/holds/settled?reason=settled", "")
 	if got := overview(); got.Holds != 1 || got.ApprovalsOn || got.OpenRequests != 0 {
 		t.Errorf("%+v", got)
 	}

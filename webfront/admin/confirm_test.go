@@ -8,8 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // A change is answered when all running nodes have applied it.
@@ -17,20 +19,20 @@ func TestChangesAreConfirmed(t *testing.T) {
 	var mu sync.Mutex
 	var asked []event.Offset
 	release := make(chan struct{})
-	f := newFixture(t, func(o *admin.Options) {
-		o.Remote = func(_ context.Context, m admin.Member, at event.Offset) (admin.NodeStatus, error) {
+	f := newFixture(t, func(o *core.Options) {
+		o.Remote = func(_ context.Context, m adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {
 			mu.Lock()
 			asked = append(asked, at)
 			mu.Unlock()
 			<-release
-			return admin.NodeStatus{Node: m.ID, Applied: at}, nil
+			return adminapi.NodeStatus{Node: m.ID, Applied: at}, nil
 		}
 	})
-	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n2", State: admin.StateVoter, HTTPS: "x:2"}, admin.Member{ID: "n3", State: admin.StateStandby, HTTPS: "x:3"})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"}, adminapi.Member{ID: "n3", State: adminapi.StateStandby, HTTPS: "x:3"})
 	done := make(chan string, 1)
 	go func() {
 		w := f.do("POST", "/categories", `{"name":"A"}`)
-		done <- w.Header().Get(admin.UnconfirmedHeader)
+		done <- w.Header().Get(adminapi.UnconfirmedHeader)
 	}()
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
 		mu.Lock()
@@ -59,23 +61,23 @@ func TestChangesAreConfirmed(t *testing.T) {
 
 // Nodes that do not answer are named, and delay the answer only up to the limit.
 func TestUnconfirmedChanges(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) {
-		o.Remote = func(ctx context.Context, m admin.Member, at event.Offset) (admin.NodeStatus, error) {
+	f := newFixture(t, func(o *core.Options) {
+		o.Remote = func(ctx context.Context, m adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {
 			switch m.ID {
 			case "n2":
-				return admin.NodeStatus{}, errors.New("connection refused")
+				return adminapi.NodeStatus{}, errors.New("connection refused")
 			case "n3":
 				<-ctx.Done()
-				return admin.NodeStatus{}, ctx.Err()
+				return adminapi.NodeStatus{}, ctx.Err()
 			}
-			return admin.NodeStatus{Applied: at - 1}, nil
+			return adminapi.NodeStatus{Applied: at - 1}, nil
 		}
 	})
 	admin.SetConfirm(f.api, 10*time.Millisecond)
-	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n2", State: admin.StateVoter, HTTPS: "x:2"}, admin.Member{ID: "n3", State: admin.StateVoter, HTTPS: "x:3"},
-		admin.Member{ID: "n4", State: admin.StateDown, HTTPS: "x:4"}, admin.Member{ID: "n5", State: admin.StateVoter, HTTPS: "x:5"}, admin.Member{ID: "n6", State: admin.StateStandby})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"}, adminapi.Member{ID: "n3", State: adminapi.StateVoter, HTTPS: "x:3"},
+		adminapi.Member{ID: "n4", State: adminapi.StateDown, HTTPS: "x:4"}, adminapi.Member{ID: "n5", State: adminapi.StateVoter, HTTPS: "x:5"}, adminapi.Member{ID: "n6", State: adminapi.StateStandby})
 	w := f.do("POST", "/categories", `{"name":"A"}`)
-	h := w.Header().Get(admin.UnconfirmedHeader)
+	h := w.Header().Get(adminapi.UnconfirmedHeader)
 	if w.Code != 201 {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
@@ -84,7 +86,7 @@ func TestUnconfirmedChanges(t *testing.T) {
 			t.Errorf("%q does not say %q", h, s)
 		}
 	}
-	if w := f.do("POST", "/categories?what_if=true", `{"name":"B"}`); w.Header().Get(admin.UnconfirmedHeader) != "" {
+	if w := f.do("POST", "/categories?what_if=true", `{"name":"B"}`); w.Header().Get(adminapi.UnconfirmedHeader) != "" {
 		t.Error("what was only asked about cannot be confirmed")
 	}
 }

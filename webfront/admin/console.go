@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"parley/internal/front/answer"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // The console is a page that calls this API with the cookie of the chat page. A browser sends a cookie whoever makes it ask, and

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func TestPaging(t *testing.T) {
@@ -78,7 +79,7 @@ func TestWhy(t *testing.T) {
 	want[objects.Room](f, 201, "POST", "/rooms", `{"name":"Deals","category":"General","members":{"set":["bob"]}}`)
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"denied_members":{"add":["Externals"]}}`)
 	var got []string
-	for _, c := range want[[]admin.Condition](f, 200, "GET", "/rooms/deals/why?user=BOB", "") {
+	for _, c := range want[[]adminapi.Condition](f, 200, "GET", "/rooms/deals/why?user=BOB", "") {
 		got = append(got, fmt.Sprint(c.OK, " ", c.Text))
 	}
 	if want := []string{
@@ -135,8 +136,8 @@ func TestPreviewsAndReasonsAreTheRules(t *testing.T) {
 		if f.do(c[0], c[1]+"?what_if=true", c[2]).Code != 200 {
 			continue // such as a group in itself
 		}
-		foreseen := map[string]admin.Loss{}
-		if losing := want[admin.WhatIf](f, 200, c[0], c[1]+"?what_if=true", c[2]).Losing; losing != nil {
+		foreseen := map[string]adminapi.Loss{}
+		if losing := want[adminapi.WhatIf](f, 200, c[0], c[1]+"?what_if=true", c[2]).Losing; losing != nil {
 			for _, l := range losing.Users {
 				foreseen[l.Name] = l
 			}
@@ -156,8 +157,8 @@ func TestPreviewsAndReasonsAreTheRules(t *testing.T) {
 			if lost {
 				losses++
 			}
-			all := want[[]admin.Condition](f, 200, "GET", "/rooms/"+pair[1]+"/why?user="+pair[0], "")
-			if met := !slices.ContainsFunc(all[:len(all)-1], func(c admin.Condition) bool { return !c.OK }); met != now || all[len(all)-1].OK != now {
+			all := want[[]adminapi.Condition](f, 200, "GET", "/rooms/"+pair[1]+"/why?user="+pair[0], "")
+			if met := !slices.ContainsFunc(all[:len(all)-1], func(c adminapi.Condition) bool { return !c.OK }); met != now || all[len(all)-1].OK != now {
 				t.Fatalf("after %v: %v enters: %t, but %+v", c, pair, now, all)
 			}
 		}
@@ -169,23 +170,23 @@ func TestPreviewsAndReasonsAreTheRules(t *testing.T) {
 
 // Whoever may not give roles cannot take an administrator's account by a link either.
 func TestLinkForAdministrator(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
+	f := newFixture(t, func(o *core.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()
 	token := f.issue("ann", "user-administrator")
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["auditor"]}}`)
-	want[admin.Problem](f, 403, "POST", "/users/alice/password-link", "{}", as(token)...)
-	link := want[admin.PasswordLink](f, 200, "POST", "/users/bob/password-link", "{}", as(token)...)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["auditor"]}}`)
+	want[adminapi.Problem](f, 403, "POST", "/users/alice/password-link", "{}", as(token)...)
+	link := want[adminapi.PasswordLink](f, 200, "POST", "/users/bob/password-link", "{}", as(token)...)
 	if e := f.last(); e.By != "admin:ann" || e.Kind() != event.KindPasswordLinkIssued || !strings.HasPrefix(link.Link, "https://chat.contoso.test/#password=") {
 		t.Errorf("%+v, %+v", link, e)
 	}
 	want[objects.User](f, 200, "PATCH", "/users/bob", `{"enable_persistent_chat":false}`)
-	want[admin.Problem](f, 409, "POST", "/users/bob/password-link", "{}")
+	want[adminapi.Problem](f, 409, "POST", "/users/bob/password-link", "{}")
 }
 
 func TestUpkeep(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	if got := want[admin.Upkeep](f, 200, "GET", "/upkeep", ""); got != (admin.Upkeep{}) {
+	if got := want[adminapi.Upkeep](f, 200, "GET", "/upkeep", ""); got != (adminapi.Upkeep{}) {
 		t.Errorf("at first: %+v", got)
 	}
 	f.pool.Must(t, chat.Origin{By: "admin:nightly", Trusted: true}, &chat.RecordRead{What: "backup.run", Filter: "/backup"})
@@ -193,7 +194,7 @@ func TestUpkeep(t *testing.T) {
 	schedule := chat.Origin{By: event.NodePrincipal("n1"), Trusted: true}
 	f.pool.Must(t, schedule, &chat.RecordRead{What: "backup.run", Filter: "/backup"})
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"drill-0a1b2c-category"}`)
-	if got := want[admin.Upkeep](f, 200, "GET", "/upkeep", ""); got != (admin.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(), DrillBy: "admin:boss"}) {
+	if got := want[adminapi.Upkeep](f, 200, "GET", "/upkeep", ""); got != (adminapi.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(), DrillBy: "admin:boss"}) {
 		t.Errorf("%+v", got)
 	}
 }

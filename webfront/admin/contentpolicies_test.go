@@ -15,7 +15,6 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const promises = "/content-policies/Promises"
@@ -51,7 +50,7 @@ func TestContentPolicySurvivesBadChanges(t *testing.T) {
 	if same := p.setContentPolicy(`{}`); same.Revision != set.Revision {
 		t.Errorf("the policy has changed: %+v", same)
 	}
-	want[admin.Removed](p.fixture, 200, "DELETE", strings.ToLower(promises), "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", strings.ToLower(promises), "")
 	p.refused(404, chat.CodeNotFound, "GET", promises, "")
 }
 
@@ -170,11 +169,11 @@ func TestBlockedTextsGoWithRemovals(t *testing.T) {
 	}
 	p.erased(byWord, byUser, byClearing)
 	byRoom, ofProfile := p.blockedPost("alice", "secret ash"), p.blocked("alice", &chatcmd.SetProfile{Status: "secret"})
-	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 	p.eraseLeftovers()
 	p.erased(byWord, byUser, byClearing, byRoom)
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/bob", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/bob", "")
 	want[map[string]any](p.fixture, 200, "DELETE", "/users/alice/profile", "")
 	p.eraseLeftovers()
 	p.erased(byWord, byUser, byClearing, held, byRoom, ofProfile)
@@ -201,7 +200,7 @@ func TestBlockedTextsFollowRetention(t *testing.T) {
 	p.eraseLeftovers()
 	p.erased(old)
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 	p.eraseLeftovers()
 	p.erased(old, middle) // the minimum retention still keeps the third
 }
@@ -222,7 +221,7 @@ func TestRetryOfFlaggedRename(t *testing.T) {
 	p.setContentPolicy(`{"action":"flag","terms":["secret"]}`)
 	for range 2 {
 		room := want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Desk?reason=asked", `{"name":"Secret"}`,
-			admin.KeyHeader, "once")
+			adminapi.KeyHeader, "once")
 		if room.Name != "Secret" || p.at(p.head()-1).Kind() != event.KindContentMatched {
 			t.Errorf("the room is %+v, and the last event but one %+v", room, p.at(p.head()-1))
 		}
@@ -248,7 +247,7 @@ func TestErasingBlockedTextsNeedsApproval(t *testing.T) {
 		request := p.asks("POST", "/rooms/Desk"+c.route+"?reason=asked", c.body)
 		p.erased()
 		p.blockedPost("alice", "a later secret")
-		want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+		want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 		p.erased(asked, request.Approval)
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
@@ -71,7 +71,7 @@ func (f *fixture) warnings(method, path, body string) string {
 	if w.Code != 200 {
 		f.t.Fatalf("%s: %d %s", path, w.Code, w.Body)
 	}
-	return strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+	return strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 }
 
 func TestHoldOnGroupKeepsWhoeverWasAMember(t *testing.T) {
@@ -241,7 +241,7 @@ func TestSearchWithGroupsAndConversations(t *testing.T) {
 	f.same("group", f.pages("user_uri=group:Desk"), "deal answered; deal in public")
 	f.same("conversations", f.pages("user_uri=group:Desk&with_conversations=true"), all)
 	f.same("in one room", f.pages("user_uri=alice&with_conversations=true&room=Hall"), "deal in public")
-	got := streamed[admin.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_conversations=true")
+	got := streamed[adminapi.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_conversations=true")
 	if len(got) != 4 {
 		t.Errorf("message search: %+v", got)
 	}
@@ -311,8 +311,8 @@ func TestSearchFindsTextsOfRooms(t *testing.T) {
 	all := "[room name] Zebra hall; zebra one; [room topic] buy zebra; zebra two; [room description] a zebra"
 	f.same("find", f.pages("filter=zebra&all_texts=true"), all)
 	f.same("by author", f.pages("filter=zebra&all_texts=true&user_uri=bob"), "zebra one; zebra two")
-	found := func(m admin.FoundMessage) string { return m.Text }
-	f.same("search", joined(streamed[admin.FoundMessage](f, "/messages?filter=zebra&all_texts=true"), found), all)
+	found := func(m adminapi.FoundMessage) string { return m.Text }
+	f.same("search", joined(streamed[adminapi.FoundMessage](f, "/messages?filter=zebra&all_texts=true"), found), all)
 
 	f.same("for old programs", f.pages("filter=zebra"), "zebra one; zebra two")
 	for _, path := range []string{"/messages/page?filter=zebra", "/messages?filter=zebra"} {

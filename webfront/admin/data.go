@@ -15,8 +15,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/base/panics"
+	"parley/internal/export/exportformat"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
@@ -25,8 +27,9 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
-	"parley/webfront/transfer"
+	"parley/webfront/admin/core"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 // maxArchive is the maximum size of an export file to be imported, in bytes. It is stored in a temporary file while it
@@ -41,27 +44,27 @@ const roomsInResult = 1000
 
 // comparedRoom is a line of progress with a room that is not in the result.
 type comparedRoom struct {
-	ImportProgress
-	Room *transfer.Comparison `json:"room"`
+	adminapi.ImportProgress
+	Room *exportformat.Comparison `json:"room"`
 }
 
 // failedProof is the last line of progress of an import whose comparison has failed. It has the notes and totals.
 type failedProof struct {
-	ImportProgress
-	Result *transfer.Result `json:"result"`
+	adminapi.ImportProgress
+	Result *exportformat.Result `json:"result"`
 }
 
 func (a *API) dataRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/data/export", Right: roles.DataExport, Recorded: true, Lines: true, Handle: a.exportData,
 			Summary: "Export users, categories, rooms and messages to a file (/help/spec/export-format)",
-			Params: []core.Param{{Name: "level", Values: transfer.Levels(), Doc: "what to export; default all"},
+			Params: []core.Param{{Name: "level", Values: exportformat.Levels(), Doc: "what to export; default all"},
 				{Name: "scope", Many: true, Doc: "only these categories, their rooms and messages",
 					Exists: objects.FoundBy(objects.FindCategory)},
 				{Name: "start_date", Kind: "date-time", Doc: "only messages posted at or after this time"},
 				{Name: "files", Kind: "boolean", Doc: "also export the files that these messages link to"}}},
 		{Method: "POST", Path: "/data/import", Right: roles.DataImport, Imports: true, Upload: true,
-			Lines: true, Out: transfer.Result{}, MaxBody: maxArchive, Handle: a.importData,
+			Lines: true, Out: exportformat.Result{}, MaxBody: maxArchive, Handle: a.importData,
 			Params: []core.Param{core.WhatIf, importReason, {Name: "overwrite", Kind: "boolean",
 				Doc: "add-ins, categories and rooms of a converted file replace those with their id or name"},
 				{Name: "recreate_removed", Kind: "boolean",
@@ -72,9 +75,9 @@ func (a *API) dataRoutes() []core.Route {
 
 func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 	s, q := a.Pool.State(), r.URL.Query()
-	var sel transfer.Selection
+	var sel exporter.Selection
 	var err error
-	if sel.Level, err = transfer.ParseLevel(q.Get("level")); err != nil {
+	if sel.Level, err = exportformat.ParseLevel(q.Get("level")); err != nil {
 		return err
 	}
 	if sel.Since, err = objects.ParseTime("start_date", q.Get("start_date")); err != nil {
@@ -103,7 +106,7 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := answer.NewStream(w)
 	sel.Timeline, sel.Hidden = a.Timeline, a.hidden(s)
-	return out.End(transfer.Export(r.Context(), s, a.History, sel, out.Line))
+	return out.End(exporter.Export(r.Context(), s, a.History, sel, out.Line))
 }
 
 func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
@@ -121,27 +124,27 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	}
 	o.Screening = chat.ScreenNothing
 	out := answer.NewStream(w)
-	target := transfer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
+	target := importer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
 		Overwrite: r.URL.Query().Get("overwrite") == "true",
 		Hidden:    a.hidden(a.Pool.State()),
 		Log:       a.Log, Index: a.Index, RecreateRemoved: r.URL.Query().Get("recreate_removed") == "true",
 		Submit: func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
 			return a.core.Persist(ctx, chat.Request{Origin: core.PartOrigin(o, step), Command: c})
 		}}
-	res, err := transfer.Import(r.Context(), file, target, core.AsksWhatIf(r), progress(out))
-	if guarded, ok := errors.AsType[*transfer.NeedsApproval](err); ok && !core.AsksWhatIf(r) {
+	res, err := importer.Import(r.Context(), file, target, core.AsksWhatIf(r), progress(out))
+	if guarded, ok := errors.AsType[*importer.NeedsApproval](err); ok && !core.AsksWhatIf(r) {
 		o.Reason = strings.TrimSpace(r.URL.Query().Get(importReason.Name))
 		err = a.core.Ask(r.Context(), w, o, guarded.Command)
 	}
 	a.recordRefusedInStream(r, err)
 	compared := len(res.Rooms) > 0
 	for ; len(res.Rooms) > roomsInResult || len(res.Rooms) > 0 && err != nil; res.Rooms = res.Rooms[1:] {
-		if err := out.Add(comparedRoom{ImportProgress{Pass: "compare", Rows: res.Rows}, &res.Rooms[0]}); err != nil {
+		if err := out.Add(comparedRoom{adminapi.ImportProgress{Pass: "compare", Rows: res.Rows}, &res.Rooms[0]}); err != nil {
 			return out.End(err)
 		}
 	}
 	if err != nil && compared {
-		if err := out.Add(failedProof{ImportProgress{Pass: "compare", Rows: res.Rows}, &res}); err != nil {
+		if err := out.Add(failedProof{adminapi.ImportProgress{Pass: "compare", Rows: res.Rows}, &res}); err != nil {
 			return out.End(err)
 		}
 	}
@@ -169,7 +172,7 @@ func progress(s *answer.Stream) func(pass string, rows int) {
 	return func(pass string, rows int) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(ImportProgress{Pass: pass, Rows: rows}) // if the client has gone, the request's context ends
+			_ = s.Object(adminapi.ImportProgress{Pass: pass, Rows: rows}) // if the client has gone, the request's context ends
 		}
 	}
 }
@@ -208,12 +211,12 @@ func (a *API) spool(body io.Reader) (*os.File, []byte, error) {
 const maxImport = 256 << 20
 
 func (a *API) directoryRoutes() []core.Route {
-	return []core.Route{{Method: "POST", Path: "/directory/import", Right: roles.UserChange, Imports: true, In: ImportDirectory{}, Out: DirectoryImported{}, Lines: true, Params: []core.Param{core.WhatIf}, MaxBody: maxImport,
+	return []core.Route{{Method: "POST", Path: "/directory/import", Right: roles.UserChange, Imports: true, In: adminapi.ImportDirectory{}, Out: adminapi.DirectoryImported{}, Lines: true, Params: []core.Param{core.WhatIf}, MaxBody: maxImport,
 		Summary: "Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows", Handle: a.importDirectory}}
 }
 
 // row converts the row for the rules.
-func (a *API) row(s *chat.State, r *ImportRow) (chat.ImportRow, error) {
+func (a *API) row(s *chat.State, r *adminapi.ImportRow) (chat.ImportRow, error) {
 	out := chat.ImportRow{Line: r.Line, Kind: chat.ImportKind(objects.Lower(r.Kind)), Remove: r.Remove, Address: r.Address, ID: objects.Lower(r.ID), MemberOf: r.MemberOf, Lenient: r.Lenient}
 	for _, f := range []struct {
 		from *string
@@ -255,7 +258,7 @@ func (a *API) importDirectory(w http.ResponseWriter, r *http.Request) error {
 		io.Reader
 		io.Closer
 	}{io.TeeReader(r.Body, sum), r.Body}
-	c := new(ImportDirectory)
+	c := new(adminapi.ImportDirectory)
 	if err := answer.Read(r, c); err != nil {
 		return err
 	}
@@ -274,8 +277,8 @@ func (a *API) importDirectory(w http.ResponseWriter, r *http.Request) error {
 }
 
 // importRows checks all rows on a copy of the state, then commits them.
-func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progress func(pass string, rows int)) (DirectoryImported, error) {
-	out := DirectoryImported{Rows: len(in), WhatIf: core.AsksWhatIf(r)}
+func (a *API) importRows(r *http.Request, o chat.Origin, in []adminapi.ImportRow, progress func(pass string, rows int)) (adminapi.DirectoryImported, error) {
+	out := adminapi.DirectoryImported{Rows: len(in), WhatIf: core.AsksWhatIf(r)}
 	s := a.Pool.State()
 	rows := make([]chat.ImportRow, 0, len(in))
 	var bad []chat.RowFault
@@ -301,11 +304,11 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	// The check finds all bad rows; the steps, tried meanwhile, count the changes.
 	checked := make(chan error, 1)
 	go func() { checked <- panics.InRequest(r.Context(), func() error { return s.CheckImport(rows) }) }()
-	steps := transfer.Directory(rows)
+	steps := importer.Directory(rows)
 	scratch := a.Pool.Scratch()
 	done := 0
 	for _, step := range steps {
-		n, err := transfer.Try(scratch, o, step, a.Now(), a.NewID)
+		n, err := importer.Try(scratch, o, step, a.Now(), a.NewID)
 		if err != nil {
 			return out, cmp.Or(<-checked, err)
 		}
@@ -334,7 +337,7 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 			chat.Request{Origin: core.PartOrigin(o, strconv.Itoa(i)), Command: step})
 		if err != nil {
 			if i > 0 {
-				err = transfer.Stopped("import", complete(rows, steps[i:]), len(rows), "rows", err)
+				err = importer.Stopped("import", complete(rows, steps[i:]), len(rows), "rows", err)
 			}
 			return out, err
 		}
@@ -362,7 +365,7 @@ func complete(rows []chat.ImportRow, left []*chat.ImportDirectory) (n int) {
 }
 
 // dataExportScope is the scope of GET /data/export.
-func dataExportScope(s *chat.State, sel *transfer.Selection) event.Disclosure {
+func dataExportScope(s *chat.State, sel *exporter.Selection) event.Disclosure {
 	scope := event.Disclosure{Since: sel.Since}
 	for room := range s.Rooms() {
 		if slices.Contains(sel.Scope, room.Info.Category) {
@@ -372,8 +375,8 @@ func dataExportScope(s *chat.State, sel *transfer.Selection) event.Disclosure {
 	if len(sel.Scope) > 0 && len(scope.Rooms) == 0 {
 		return scope
 	}
-	scope.Messages = sel.Level == transfer.All || sel.Level == transfer.Content
-	scope.Details = sel.Level == transfer.All || sel.Level == transfer.RoomDirectory
+	scope.Messages = sel.Level == exportformat.All || sel.Level == exportformat.Content
+	scope.Details = sel.Level == exportformat.All || sel.Level == exportformat.RoomDirectory
 	scope.Files = scope.Messages && sel.Files != nil
 	return scope
 }

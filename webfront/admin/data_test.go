@@ -11,11 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
-	"parley/webfront/transfer"
+	"parley/webfront/admin/core"
 )
 
 // An export file is imported into another pool. Sent again with its key it is the same import; another file with the
@@ -35,29 +36,29 @@ func TestDataImport(t *testing.T) {
 
 	f := newFixture(t)
 	f.pool.Advance(time.Hour)
-	dry := want[transfer.Result](f, 200, "POST", "/data/import?what_if=true", all)
+	dry := want[exportformat.Result](f, 200, "POST", "/data/import?what_if=true", all)
 	if !dry.DryRun || dry.Events == 0 || f.head() != 2 {
 		t.Errorf("%+v; the log is at %d", dry, f.head())
 	}
-	one := want[transfer.Result](f, 200, "POST", "/data/import", users, admin.KeyHeader, "k")
+	one := want[exportformat.Result](f, 200, "POST", "/data/import", users, adminapi.KeyHeader, "k")
 	if one.Offset != f.head() || one.Events == 0 {
 		t.Errorf("%+v", one)
 	}
 	// This removes an account, so importing again would restore it.
-	want[admin.Removed](f, 200, "DELETE", "/users/alice", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/users/alice", "")
 	head := f.head()
-	if again := want[transfer.Result](f, 200, "POST", "/data/import", users, admin.KeyHeader, "k"); f.head() != head {
+	if again := want[exportformat.Result](f, 200, "POST", "/data/import", users, adminapi.KeyHeader, "k"); f.head() != head {
 		t.Errorf("the same import took effect twice: %+v", again)
 	}
-	f.refused(409, chat.CodeConflict, "POST", "/data/import", all, admin.KeyHeader, "k")
-	if rest := want[transfer.Result](f, 200, "POST", "/data/import", all, admin.KeyHeader, "l"); rest.Events == 0 || f.head() == head {
+	f.refused(409, chat.CodeConflict, "POST", "/data/import", all, adminapi.KeyHeader, "k")
+	if rest := want[exportformat.Result](f, 200, "POST", "/data/import", all, adminapi.KeyHeader, "l"); rest.Events == 0 || f.head() == head {
 		t.Errorf("another archive was swallowed: %+v", rest)
 	}
 	r := want[objects.Room](f, 200, "GET", "/rooms/Lobby", "")
 	if r.LastMessage == 0 {
 		t.Errorf("%+v", r)
 	}
-	want[transfer.Result](f, 200, "POST", "/data/import?what_if=true", all, "Content-Type", "multipart/form-data")
+	want[exportformat.Result](f, 200, "POST", "/data/import?what_if=true", all, "Content-Type", "multipart/form-data")
 	for _, form := range []string{"multipart/form-data; boundary=b", "multipart/form-data"} {
 		p := f.refused(400, chat.CodeInvalid, "POST", "/data/import", "--b\r\n\r\n"+all, "Content-Type", form)
 		if !strings.Contains(p.Detail, "takes no form") {
@@ -79,16 +80,16 @@ func TestResultOfImportRepeatsTrailers(t *testing.T) {
 	f.members("/groups/Research", "remove", "ann")
 	f.group("Banking", "ann")
 	f.must("POST", "/walls", `{"name":"deals","between":"Research","and":"Banking"}`)
-	r := httptest.NewRequestWithContext(t.Context(), "POST", admin.Prefix+"/data/import?overwrite=true", file)
+	r := httptest.NewRequestWithContext(t.Context(), "POST", adminapi.Prefix+"/data/import?overwrite=true", file)
 	r.Header.Set("Authorization", "Bearer "+token)
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Type", "application/x-ndjson") // as after a line of progress
 	f.api.ServeHTTP(w, r)
-	var result transfer.Result
+	var result exportformat.Result
 	if err := json.Unmarshal(w.Body.Bytes(), &result); err != nil {
 		t.Fatal(err, w.Body)
 	}
-	trailers := w.Header().Values(http.TrailerPrefix + admin.WarningHeader)
+	trailers := w.Header().Values(http.TrailerPrefix + adminapi.WarningHeader)
 	if len(trailers) == 0 || !slices.Equal(result.Warnings, trailers) {
 		t.Errorf("the trailers are %q, and the result is %s", trailers, w.Body)
 	}
@@ -191,30 +192,30 @@ func TestRemovalWithoutLeader(t *testing.T) {
 		t.Errorf("%s", w.Body)
 	}
 	refusal.Code = chat.CodeUnavailable
-	if out := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"remove":true}`); out.Messages != 1 || failures != 3 {
+	if out := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"remove":true}`); out.Messages != 1 || failures != 3 {
 		t.Errorf("%+v after %d failures", out, failures)
 	}
 }
 
 // The answer to a long import also names the nodes that have not applied it.
 func TestImportsAreConfirmed(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) {
-		o.Remote = func(ctx context.Context, m admin.Member, at event.Offset) (admin.NodeStatus, error) {
-			return admin.NodeStatus{Applied: at - 1}, nil
+	f := newFixture(t, func(o *core.Options) {
+		o.Remote = func(ctx context.Context, m adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {
+			return adminapi.NodeStatus{Applied: at - 1}, nil
 		}
 	})
-	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n2", State: admin.StateVoter, HTTPS: "x:2"})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"})
 	f.town()
-	d := want[admin.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":2,"kind":"user","address":"dave"}]}`)
+	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":2,"kind":"user","address":"dave"}]}`)
 	if !strings.Contains(d.Unconfirmed, "n2 (still at event") {
 		t.Errorf("%+v", d)
 	}
 	lines := f.do("GET", "/data/export?level=user", "").Body.String()
-	if r := want[transfer.Result](f, 200, "POST", "/data/import", lines); r.Unconfirmed != "" || r.Events != 0 {
+	if r := want[exportformat.Result](f, 200, "POST", "/data/import", lines); r.Unconfirmed != "" || r.Events != 0 {
 		t.Errorf("nothing was changed, and nothing is to be seen elsewhere: %+v", r)
 	}
-	want[admin.Removed](f, 200, "DELETE", "/users/dave", "")
-	r := want[transfer.Result](f, 200, "POST", "/data/import", lines)
+	want[adminapi.Removed](f, 200, "DELETE", "/users/dave", "")
+	r := want[exportformat.Result](f, 200, "POST", "/data/import", lines)
 	if !strings.Contains(r.Unconfirmed, "n2 (still at event") {
 		t.Errorf("%+v", r)
 	}
@@ -233,7 +234,7 @@ func TestAllBadRows(t *testing.T) {
 	if fmt.Sprint(lines) != "[3 4 9]" || !strings.Contains(p.Detail, "3 of 4 rows are bad, nothing was changed; line 3") {
 		t.Errorf("%+v", p)
 	}
-	d := want[admin.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":9,"kind":"group","name":"g","members":["nobody@contoso.test","bob@contoso.test"],"lenient":true}]}`)
+	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":9,"kind":"group","name":"g","members":["nobody@contoso.test","bob@contoso.test"],"lenient":true}]}`)
 	if g := want[objects.Group](f, 200, "GET", "/groups/g", ""); d.Changed == 0 || len(g.Members) != 1 {
 		t.Errorf("%+v %+v", d, g)
 	}
@@ -245,7 +246,7 @@ func TestStoriesKeepTheirTitle(t *testing.T) {
 	room := f.talk()
 	o := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
 	f.pool.Must(t, o, &chat.Post{Room: room, Text: "long", Story: true, Title: "Tale"})
-	var m admin.Message
+	var m adminapi.Message
 	if err := json.Unmarshal(f.do("GET", "/rooms/Lobby/messages?filter=long", "").Body.Bytes(), &m); err != nil || m.Title != "Tale" {
 		t.Errorf("%v %+v", err, m)
 	}

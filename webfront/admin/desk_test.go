@@ -10,12 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 	"parley/webfront/past"
 )
@@ -29,7 +30,7 @@ func indexed(t *testing.T) (f *fixture, freeze func()) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = index.Close() })
-	f = fixtureOf(t, p, func(o *admin.Options) { o.Search = index })
+	f = fixtureOf(t, p, func(o *core.Options) { o.Search = index })
 	f.town()
 	return f, func() {
 		if err := index.WaitFor(t.Context(), f.head()); err != nil {
@@ -84,7 +85,7 @@ func TestDeskFindsEverything(t *testing.T) {
 		say(hall, chat.Post{Text: "good morning " + round, RTF: `{\rtf1 buy tulips}`})
 		say(hall, chat.Post{Text: "tulip twice " + round, RTF: `{\rtf1 another tulip}`})
 		say(hall, chat.Post{Text: "see here " + round, Links: []event.Link{{Kind: event.LinkURL, Name: "here", URI: "https://contoso.test/tulip"}}})
-		want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"tulip by boss %s"}`, hall.say("bob", "rose"), round))
+		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"tulip by boss %s"}`, hall.say("bob", "rose"), round))
 		all, ids = append(all, "tulip by boss "+round), append(ids, hall.say("bob", "tulip to be removed"))
 		hall.imports(hall.say("bob", "nothing")+1, time.Duration(len(ids))*time.Hour, "tulip imported "+round)
 		all = slices.Insert(all, 0, "tulip imported "+round)
@@ -93,7 +94,7 @@ func TestDeskFindsEverything(t *testing.T) {
 	freeze()
 	fill("after")
 	for _, id := range ids { // the index does not learn of it
-		want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"remove":true}`, id))
 	}
 	text := func(h desk.SearchHit) string { return h.Text }
 	for name, f := range map[string]*fixture{"with an index that is behind": f, "without one": fixtureOf(t, f.pool)} {
@@ -110,7 +111,7 @@ func TestDeskFindsEverything(t *testing.T) {
 			}
 			f.same(fmt.Sprint(name, ", oldest first ", oldest), joined(got, text), strings.Join(all, "; "))
 		}
-		if got := streamed[admin.FoundMessage](f, "/messages?filter=tulip"); len(got) != len(all) {
+		if got := streamed[adminapi.FoundMessage](f, "/messages?filter=tulip"); len(got) != len(all) {
 			t.Errorf("%s: message search has %d messages, want %d", name, len(got), len(all))
 		}
 		for query, texts := range map[string]string{
@@ -148,8 +149,8 @@ func TestDeskConversation(t *testing.T) {
 	last := hall.say("bob", "off the record")
 	want[objects.Category](f, 200, "PATCH", "/categories/Of%20Hall", `{"chat_history":true}`)
 	hall.imports(last+1, time.Hour, "of old")
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", fmt.Sprintf(`{"id":%d,"remove":true}`, secret))
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"(rude)"}`, rude))
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", fmt.Sprintf(`{"id":%d,"remove":true}`, secret))
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"(rude)"}`, rude))
 	f.pool.Indexed(t)
 	told := func(m desk.Said) string {
 		out := strings.ReplaceAll(joined(append(m.Earlier, m.MessageVersion), func(v desk.MessageVersion) string { return v.Text }), "; ", ">")
@@ -222,11 +223,11 @@ func TestDeskPurposes(t *testing.T) {
 	}
 	const removal = `{"filter":"hunter2","remove":true}`
 	want[map[string]any](f, 200, "POST", "/rooms/Hall/messages/remove?what_if=true", removal)
-	streamed[admin.Message](f, "/rooms/Hall/messages?filter=hunter2&purpose=C")
+	streamed[adminapi.Message](f, "/rooms/Hall/messages?filter=hunter2&purpose=C")
 	last := f.head()
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", removal)
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", removal)
 	f.pool.Indexed(t)
-	f = fixtureOf(t, f.pool, func(o *admin.Options) { o.Log = erasedQuestions{o.Log, "hunter2"} })
+	f = fixtureOf(t, f.pool, func(o *core.Options) { o.Log = erasedQuestions{o.Log, "hunter2"} })
 	f.same("readers", joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), "")[2:], toldReader),
 		"admin:boss administrator 1[][]; admin:boss administrator 2[][A]; admin:boss administrator 1[][B]; admin:boss administrator 1[][]? erased")
 	f.same("looks", joined(want[[]desk.Deed](f, 200, "GET", fmt.Sprint("/activity?about=looks&result_size=2&before=", last+1), ""), func(d desk.Deed) string { return d.What }),
@@ -235,7 +236,7 @@ func TestDeskPurposes(t *testing.T) {
 
 // erasedQuestions is a log that has carried out the erasure of a word in the questions of administrators.
 type erasedQuestions struct {
-	admin.Log
+	core.Log
 	word string
 }
 
@@ -291,7 +292,7 @@ func TestDeskReaders(t *testing.T) {
 	again := userOrigin("alice")
 	again.Incarnation = 2
 	f.pool.Must(t, again, &chat.Join{Rooms: []event.RoomID{hall.id}})
-	m := f.at(streamed[admin.Message](f, fmt.Sprint("/rooms/Hall/messages?id=", id))[0].Offset)
+	m := f.at(streamed[adminapi.Message](f, fmt.Sprint("/rooms/Hall/messages?id=", id))[0].Offset)
 	f.pool.Must(t, again, &chat.Correct{New: chat.Post{Room: hall.id, Text: "a rose"},
 		Old: chat.Version{MessageRef: event.MessageRef{MessageID: id, Offset: m.Offset}, By: m.By, At: m.At, First: m.At, Seen: f.head()}})
 	late := userOrigin("carol")
@@ -299,7 +300,7 @@ func TestDeskReaders(t *testing.T) {
 	f.pool.Must(t, late, &chat.ReadHistory{Room: hall.id, From: id, UpTo: id, Last: 1}) // users no longer get that version
 	f.pool.Indexed(t)
 	told := toldReader
-	for name, f := range map[string]*fixture{"with the index": f, "without it": fixtureOf(t, f.pool, func(o *admin.Options) { o.Index = nil })} {
+	for name, f := range map[string]*fixture{"with the index": f, "without it": fixtureOf(t, f.pool, func(o *core.Options) { o.Index = nil })} {
 		f.same("of the message, "+name, joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), ""), told),
 			"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 1[1][dumped]?; admin:boss administrator 1[1][]?")
 	}
@@ -377,8 +378,8 @@ func TestDeskMoment(t *testing.T) {
 
 // A delivery that cannot be written again is refused in an officer's words, and nothing of the zip file is sent.
 func TestDeskReplayRefused(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) {
-		o.FeedOps.Replay = func(context.Context, string, event.Offset, event.Offset, func(admin.ReplayedCut) error) error {
+	f := newFixture(t, func(o *core.Options) {
+		o.FeedOps.Replay = func(context.Context, string, event.Offset, event.Offset, func(adminapi.ReplayedCut) error) error {
 			return chat.Refuse(chat.CodeConflict, "other bytes")
 		}
 	})
@@ -388,24 +389,24 @@ func TestDeskReplayRefused(t *testing.T) {
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
 	f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1, First: 1, Last: 3})
 	f.pool.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: 1, Last: 3}})
-	p := want[admin.Problem](f, 409, "GET", "/feeds/archive/replay/zip", "")
+	p := want[adminapi.Problem](f, 409, "GET", "/feeds/archive/replay/zip", "")
 	if !strings.HasPrefix(p.Detail, "the delivery of 14 Nov 2023, 22:13 UTC cannot be written again") {
 		t.Error(p.Detail)
 	}
 }
 
 func TestDeskActivity(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
+	f := newFixture(t, func(o *core.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()
 	hall := f.place("Hall", true)
 	since := "&since=" + url.QueryEscape((f.pool.Now() + 1).String())
 	hall.say("alice", "PIN 4711")
 	want[objects.Hold](f, 200, "PUT", "/holds/Tulip", `{"reason":"inquiry 7","user_uri":["bob"]}`)
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", `{"id":1,"remove":true}`)
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", `{"id":1,"remove":true}`)
 	want[objects.Category](f, 200, "PATCH", "/categories/General?reason=new+rules", `{"retention_days":30}`)
 	want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter=tulip&purpose=inquiry+7", "")
 	for range 2 { // a repetition gets the same answer
-		f.same("the removed room", want[admin.Removed](f, 200, "DELETE", "/rooms/Hall?reason=closed", "", admin.KeyHeader, "once").Removed, "Hall")
+		f.same("the removed room", want[adminapi.Removed](f, 200, "DELETE", "/rooms/Hall?reason=closed", "", adminapi.KeyHeader, "once").Removed, "Hall")
 	}
 	f.pool.Indexed(t)
 	told := func(d desk.Deed) string { return fmt.Sprintf("%s: %s (%s) %s", d.Name, d.What, d.RoomName, d.Why) }
@@ -449,7 +450,7 @@ func TestActivityNamesWhatIsGone(t *testing.T) {
 	f := newFixture(t)
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"Draft"}`)
 	want[objects.Category](f, 200, "PATCH", "/categories/Draft", `{"name":"Deals"}`)
-	want[admin.Removed](f, 200, "DELETE", "/categories/Deals", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/categories/Deals", "")
 	f.issue("otto", "operator")
 	token := f.last().Event.(*event.TokenIssued).Token
 	f.pool.Must(t, chat.Origin{By: "admin:root", Trusted: true}, &chat.RevokeToken{Token: token})

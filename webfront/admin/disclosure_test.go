@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
 )
 
@@ -65,7 +65,7 @@ func TestActivityOfARoom(t *testing.T) {
 	want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter=tulip", "")
 	streamed[map[string]any](f, "/log/events?room=Other")
 	streamed[map[string]any](f, "/log/events?room=Other&room=Hall&user=alice")
-	streamed[admin.Message](f, "/rooms/Other/messages")
+	streamed[adminapi.Message](f, "/rooms/Other/messages")
 	streamed[map[string]any](f, "/log/events")
 	f.pool.Indexed(t)
 	what := func(d desk.Deed) string { return d.What }

@@ -4,9 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/export/handover"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
@@ -35,9 +36,9 @@ func TestConsoleFollowsDownloadsOnceAllNodesCan(t *testing.T) {
 
 func TestSenderIsWarnedOfAPossibleRollback(t *testing.T) {
 	for _, possible := range []bool{false, true} {
-		f := newFixture(t, func(o *admin.Options) { o.MayBeRolledBack = func() bool { return possible } })
+		f := newFixture(t, func(o *core.Options) { o.MayBeRolledBack = func() bool { return possible } })
 		f.prover.feed(f)
-		header := f.do("GET", "/case?format=jsonl", "").Header().Get(admin.WarningHeader)
+		header := f.do("GET", "/case?format=jsonl", "").Header().Get(adminapi.WarningHeader)
 		f.do("GET", "/case/zip?room=nowhere&download=one", "") // a refusal ends the download at once
 		status := want[handover.DownloadStatus](f, 200, "GET", "/downloads/one", "")
 		if strings.Contains(header, "old copy") != possible || status.Warning != header {

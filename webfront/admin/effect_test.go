@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -15,11 +16,11 @@ import (
 
 // previews files a request. It returns the summary, which must be the same for the applicant, in the list, and for the
 // approver.
-func (p *place) previews(second []string, method, path, body string) (admin.Approval, string) {
+func (p *place) previews(second []string, method, path, body string) (adminapi.Approval, string) {
 	p.t.Helper()
-	own := want[admin.WhatIf](p.fixture, 200, method, path+"what_if=true", body).Effect
+	own := want[adminapi.WhatIf](p.fixture, 200, method, path+"what_if=true", body).Effect
 	a := p.asks(method, path, body)
-	approvers := want[admin.WhatIf](p.fixture, 200, "POST", approval(a)+"?what_if=true", "{}", second...).Effect
+	approvers := want[adminapi.WhatIf](p.fixture, 200, "POST", approval(a)+"?what_if=true", "{}", second...).Effect
 	if own == nil || !reflect.DeepEqual(own, a.Effect) || !reflect.DeepEqual(own, approvers) {
 		p.t.Fatalf("the applicant sees %+v, the list has %+v, and the approver sees %+v", own, a.Effect, approvers)
 	}
@@ -52,7 +53,7 @@ func TestApproverSeesTheEffect(t *testing.T) {
 	if strings.Contains(summary, "alice") || narrower.Reason != "out of scope" {
 		t.Errorf("%+v:\n%s", narrower, summary)
 	}
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(narrower), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(narrower), "{}", second...)
 	if h := want[objects.Hold](p.fixture, 200, "GET", "/holds/H", ""); h.Reason != "Letter of 3 March" ||
 		len(h.UserURI) != 1 {
 		t.Errorf("the hold is now %+v", h)
@@ -62,7 +63,7 @@ func TestApproverSeesTheEffect(t *testing.T) {
 	category := "/categories/" + string(room.Info.Category) + "?reason=less&"
 	shorter, summary := p.previews(second, "PATCH", category, `{"retention_days":1}`)
 	hasAll(t, summary, `room "Desk": 2 messages erased`) // the hold keeps the third
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(shorter), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(shorter), "{}", second...)
 	_, summary = p.previews(second, "DELETE", "/holds/H?reason=settled&", "")
 	hasAll(t, summary, "1 message released from a legal hold, 1 message erased")
 }
@@ -72,7 +73,7 @@ func TestLapsedRequest(t *testing.T) {
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
 	a := p.asks("DELETE", "/holds/H?reason=closed", "")
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["alice","bob"]}`)
-	listed := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0]
+	listed := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0]
 	if a.State != "waiting" || listed.State != "lapsed" || !strings.Contains(listed.Lapsed, "bob@") ||
 		len(listed.Approvers) > 0 {
 		t.Errorf("before: %+v, after: %+v", a, listed)
@@ -93,7 +94,7 @@ func TestMonitoringSkipsLapsedRequests(t *testing.T) {
 	if lapsed := p.api.OpenApprovals(); waiting != 1 || lapsed != 0 {
 		t.Errorf("a request counts as %d while it waits, and as %d when it has lapsed", waiting, lapsed)
 	}
-	if rule := want[admin.ApprovalRule](p.fixture, 200, "GET", "/approval-rule", ""); rule.Waiting != 0 {
+	if rule := want[adminapi.ApprovalRule](p.fixture, 200, "GET", "/approval-rule", ""); rule.Waiting != 0 {
 		t.Errorf("the overview counts %d requests", rule.Waiting)
 	}
 }
@@ -114,7 +115,7 @@ func TestMonitoringSkipsManyLapsedRequests(t *testing.T) {
 func TestOnlyTheSameChangeReplacesARequest(t *testing.T) {
 	p, _ := twoAdmins(t)
 	p.say("alice", "card")
-	replace := func(text string) admin.Approval {
+	replace := func(text string) adminapi.Approval {
 		return p.asks("POST", "/rooms/Desk"+rm+"?reason=x", `{"filter":"card","replace_message":"`+text+`"}`)
 	}
 	first, other := replace("gone"), replace("nothing")
@@ -131,7 +132,7 @@ func TestOnlyTheSameChangeReplacesARequest(t *testing.T) {
 		p.asks("PUT", "/holds/H", `{"user_uri":["bob"],"remark":"second"}`).Approval,
 	}
 	var waiting []event.Offset
-	for _, request := range want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "") {
+	for _, request := range want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "") {
 		waiting = append(waiting, request.Approval)
 	}
 	if !slices.Equal(waiting, expected) {
@@ -143,30 +144,30 @@ func TestOfficerApprovesOnlyTheirRequests(t *testing.T) {
 	p := newPlace(t, true)
 	p.issue("ann", "administrator")
 	officer, auditor := as(p.issue("olga", "compliance-officer")), as(p.issue("audrey", "auditor"))
-	want[admin.ApprovalRule](p.fixture, 200, "POST", "/approval-rule", "{}")
+	want[adminapi.ApprovalRule](p.fixture, 200, "POST", "/approval-rule", "{}")
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["carol"]}`)
 	removal, release := p.asks("DELETE", "/rooms/Desk?reason=closed", ""), p.asks("DELETE", "/holds/H?reason=closed",
 		"")
-	own := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "", officer...)
+	own := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "", officer...)
 	if len(own) != 2 || slices.Contains(own[0].Approvers, "admin:olga") ||
 		!slices.Contains(own[1].Approvers, "admin:olga") {
 		t.Errorf("the officer sees %+v", own)
 	}
 	p.expectOpen(2, officer...)
 	p.expectOpen(2, auditor...)
-	if all := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "", auditor...); len(all) != 2 {
+	if all := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "", auditor...); len(all) != 2 {
 		t.Errorf("the auditor sees %+v", all)
 	}
 	p.refused(403, chat.CodeForbidden, "POST", approval(removal)+"?what_if=true", "{}", officer...)
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(release), "{}", officer...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(release), "{}", officer...)
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["carol"]}`)
-	hasAll(t, want[admin.Problem](p.fixture, 409, "DELETE", "/holds/H?reason=closed", "", officer...).Detail,
+	hasAll(t, want[adminapi.Problem](p.fixture, 409, "DELETE", "/holds/H?reason=closed", "", officer...).Detail,
 		"waits for")
 }
 
 func (f *fixture) expectOpen(requests int, caller ...string) {
 	f.t.Helper()
-	overview := want[admin.ComplianceOverview](f, 200, "GET", "/compliance-overview", "", caller...)
+	overview := want[adminapi.ComplianceOverview](f, 200, "GET", "/compliance-overview", "", caller...)
 	if overview.OpenRequests != requests {
 		f.t.Errorf("the overview has %d open requests, want %d", overview.OpenRequests, requests)
 	}
@@ -185,7 +186,7 @@ func TestLargeRequestLeavesOthersTheirPreview(t *testing.T) {
 	hasAll(t, summary, "in 1 room: 1 message erased")
 
 	admin.SetEffectBudget(p.api, 0)
-	effect := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect
+	effect := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect
 	p.same("nothing counted", strings.Join(effect.Summary, "; "), "not counted: 1 room had too many messages")
 }
 
@@ -200,7 +201,7 @@ func TestBusyNodeListsRequestsWithoutTheirEffect(t *testing.T) {
 		}
 		t.Cleanup(done)
 	}
-	listed := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0]
+	listed := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0]
 	if listed.State != "waiting" || len(listed.Approvers) != 1 || listed.Effect.Unavailable == "" {
 		t.Errorf("%+v with the effect %+v", listed, listed.Effect)
 	}

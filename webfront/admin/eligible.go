@@ -12,7 +12,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) eligibleRoutes() []core.Route {

@@ -10,16 +10,16 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // maxNamedInWarning keeps the warnings, which are headers, small enough for proxies.
 const maxNamedInWarning = 20
 
 // factorRule lists the people without a role only on request, or if the rule applies to them.
-func (a *API) factorRule(listEverybody bool) FactorRule {
+func (a *API) factorRule(listEverybody bool) adminapi.FactorRule {
 	s, keyState := a.Pool.State(), a.Vault.KeyStates()
-	rule := FactorRule{
+	rule := adminapi.FactorRule{
 		Required: s.FactorRequired(), Everybody: s.EverybodyNeedsFactor(),
 		Enrolled: []event.Principal{}, NotEnrolled: []event.Principal{},
 	}
@@ -45,7 +45,7 @@ func (a *API) factorRule(listEverybody bool) FactorRule {
 }
 
 // listLosses adds an account to the lists that say what a second factor for everybody takes from it.
-func (a *API) listLosses(rule *FactorRule, s *chat.State, user event.Principal) {
+func (a *API) listLosses(rule *adminapi.FactorRule, s *chat.State, user event.Principal) {
 	if s.BelongsToProgram(user) {
 		rule.UndeclaredBots = append(rule.UndeclaredBots, user)
 	} else if !s.HasFactor(user) {

@@ -12,26 +12,26 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/tickets"
 )
 
 func (a *API) factorRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: FactorRule{},
+		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: adminapi.FactorRule{},
 			Params:  []core.Param{{Name: "everybody", Kind: "boolean", Doc: "also list the people without a role"}},
 			Handle:  a.showFactorRule,
 			Summary: "Whether roles need a second factor, and which accounts with a role have one"},
-		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
+		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: adminapi.FactorRule{},
 			Params:  []core.Param{{Name: "everybody", Kind: "boolean", Doc: "of all people, everywhere"}, core.WhatIf},
 			Summary: "Require a second factor for all roles in the console, or of everybody", Handle: a.requireFactor},
-		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
+		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: adminapi.FactorRule{},
 			Params:  []core.Param{{Name: "keep_roles", Kind: "boolean", Doc: "roles still need one"}, core.WhatIf},
 			Summary: "Stop requiring a second factor; whoever has one must still use it", Handle: a.relaxFactorRule},
 		{Method: "POST", Path: "/users/{user}/second-factor-link", Right: roles.UserChange, In: struct{}{},
 			Out: adminapi.EnrolmentLink{}, Params: []core.Param{core.WhatIf}, Handle: a.enrolmentLink,
 			Summary: "Make a link with which a signed-in user enrols a first second factor, once and within 7 days"},
-		{Method: "DELETE", Path: "/users/{user}/second-factors", Right: roles.UserChange, Out: FactorsReset{},
+		{Method: "DELETE", Path: "/users/{user}/second-factors", Right: roles.UserChange, Out: adminapi.FactorsReset{},
 			Params: []core.Param{core.WhatIf}, Handle: a.resetFactors,
 			Summary: "Remove all second factors and recovery codes of a user, and sign the user's browsers out"},
 	}
@@ -127,6 +127,6 @@ func (a *API) resetFactors(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.core.Submit(w, r, o, &chat.ResetFactors{User: user}, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, FactorsReset{User: user, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.FactorsReset{User: user, Offset: out.Offset})
 	})
 }

@@ -11,15 +11,15 @@ import (
 	"parley/internal/storage/locked"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 const retirePath = "/feeds/archive/retire"
 
 // withDelivery gives a pool a feed with one delivery. body is that of a request to retire it.
 func withDelivery(t *testing.T, p *admintest.Pool, mayRetire func() error) (f *fixture, body string) {
-	f = fixtureOf(t, p, func(o *admin.Options) {
+	f = fixtureOf(t, p, func(o *core.Options) {
 		o.FeedOps.Locked, o.FeedOps.MayRetire = &locked.Archive{Log: p.Log, State: p.State}, mayRetire
 		o.FeedOps.Replay = func(context.Context, string, event.Offset, event.Offset,
 			func(adminapi.ReplayedCut) error) error {
@@ -49,7 +49,7 @@ func TestRetirementAsksTheNode(t *testing.T) {
 	var objection error
 	f, body := withDelivery(t, admintest.New(t, ""), func() error { return objection })
 	second := as(f.issue("ann", "administrator"))
-	want[admin.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
+	want[adminapi.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
 	asked := f.asks("POST", retirePath+"?reason=old", body)
 	objection = chat.Refuse(chat.CodeConflict, "the node objects")
 	for _, query := range []string{"", "?what_if=true"} {
@@ -57,7 +57,7 @@ func TestRetirementAsksTheNode(t *testing.T) {
 		f.refused(409, chat.CodeConflict, "POST", approval(asked)+query, "{}", second...)
 	}
 	objection = nil
-	want[admin.ApprovalEnded](f, 200, "POST", approval(asked), "{}", second...)
+	want[adminapi.ApprovalEnded](f, 200, "POST", approval(asked), "{}", second...)
 }
 
 func TestProofZipOfAnEarlyPeriodIncludesRetiredDeliveries(t *testing.T) {

@@ -9,19 +9,20 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // replays makes all fixtures answer replays with a cut of two files, then an empty one.
-func replays(o *admin.Options) {
-	o.FeedOps.Replay = func(_ context.Context, feed string, from, to event.Offset, each func(admin.ReplayedCut) error) error {
-		if err := each(admin.ReplayedCut{First: from, Last: to, Name: "b", Bytes: 3, SHA256: []byte{1}, Files: map[string][]byte{"b": []byte("two"), "a": nil}}); err != nil {
+func replays(o *core.Options) {
+	o.FeedOps.Replay = func(_ context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error {
+		if err := each(adminapi.ReplayedCut{First: from, Last: to, Name: "b", Bytes: 3, SHA256: []byte{1}, Files: map[string][]byte{"b": []byte("two"), "a": nil}}); err != nil {
 			return err
 		}
-		return each(admin.ReplayedCut{First: to + 1, Last: to + 1})
+		return each(adminapi.ReplayedCut{First: to + 1, Last: to + 1})
 	}
 }
 
@@ -47,36 +48,36 @@ func TestFeeds(t *testing.T) {
 	f.refused(404, chat.CodeNotFound, "GET", "/feeds/j", "")
 	f.refused(404, chat.CodeNotFound, "POST", "/feeds/j/pause", `{}`)
 	head := f.head()
-	want[admin.WhatIf](f, 200, "PUT", "/feeds/j?what_if=true", `{"adapter":"jsonl"}`)
+	want[adminapi.WhatIf](f, 200, "PUT", "/feeds/j?what_if=true", `{"adapter":"jsonl"}`)
 	if f.head() != head {
 		t.Error("what_if wrote something")
 	}
 	if !asked[len(asked)-1] || slices.Contains(asked[:len(asked)-1], true) {
 		t.Errorf("the check was told what_if: %v", asked)
 	}
-	got := want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a","x":"1"},"rooms":["Lobby"],"categories":["General"],"kinds":["Posted"]}`)
+	got := want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a","x":"1"},"rooms":["Lobby"],"categories":["General"],"kinds":["Posted"]}`)
 	if got.Adapter != "jsonl" || got.Options["dir"] != "/a" || got.Every != "15m0s" || len(got.Rooms) != 1 || len(got.Categories) != 1 || got.Kinds[0] != "posted" || got.Configured != "log" {
 		t.Errorf("%+v", got)
 	}
-	got = want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"x":""},"rooms":[],"every":"00:01:00"}`)
+	got = want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"x":""},"rooms":[],"every":"00:01:00"}`)
 	if len(got.Options) != 1 || len(got.Rooms) != 0 || got.Every != "1m0s" || got.Kinds[0] != "posted" {
 		t.Errorf("changed: %+v", got)
 	}
 	f.refused(409, chat.CodeConflict, "PUT", "/feeds/j", `{"create":true}`)
 	f.refused(409, chat.CodeConflict, "PUT", "/feeds/j", `{"revision":1,"every":"2m"}`)
-	f.pool.FeedList = []admin.FeedStatus{{Feed: "j", State: "paused", Reason: "disk"}}
-	if got = want[admin.Feed](f, 200, "POST", "/feeds/j/pause", `{"reason":"disk"}`); got.State != "paused" || got.Reason != "disk" {
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "j", State: "paused", Reason: "disk"}}
+	if got = want[adminapi.Feed](f, 200, "POST", "/feeds/j/pause", `{"reason":"disk"}`); got.State != "paused" || got.Reason != "disk" {
 		t.Errorf("%+v", got)
 	}
 	if e, ok := f.last().Event.(*event.FeedPaused); !ok || e.Reason != "disk" {
 		t.Errorf("%+v", f.last())
 	}
-	want[admin.Feed](f, 200, "POST", "/feeds/j/resume", `{}`)
+	want[adminapi.Feed](f, 200, "POST", "/feeds/j/resume", `{}`)
 	f.pool.FeedList = nil
-	want[admin.Removed](f, 200, "DELETE", "/feeds/j", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/feeds/j", "")
 	f.refused(404, chat.CodeNotFound, "DELETE", "/feeds/j", "")
 	f.refused(404, chat.CodeNotFound, "GET", "/feeds/j", "")
-	if got = want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"dir":"/b"}}`); got.Adapter != "jsonl" || got.Options["dir"] != "/b" {
+	if got = want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"dir":"/b"}}`); got.Adapter != "jsonl" || got.Options["dir"] != "/b" {
 		t.Errorf("set again: %+v", got)
 	}
 }
@@ -84,27 +85,27 @@ func TestFeeds(t *testing.T) {
 // The status of a feed is that of its owner, if the owner answers.
 func TestFeedsOfOthers(t *testing.T) {
 	f := newFixture(t)
-	f.pool.Nodes = []admin.Member{{ID: "n1", HTTPS: "127.0.0.1:1", State: admin.StateLeader}, {ID: "n2", HTTPS: "127.0.0.1:2", State: admin.StateVoter}}
-	f.pool.FeedList = []admin.FeedStatus{{Feed: "a", State: "standby", Owner: "n2", Epoch: 3, Backlog: 1}, {Feed: "b", State: "standby", Owner: "n2", Epoch: 1},
+	f.pool.Nodes = []adminapi.Member{{ID: "n1", HTTPS: "127.0.0.1:1", State: adminapi.StateLeader}, {ID: "n2", HTTPS: "127.0.0.1:2", State: adminapi.StateVoter}}
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "a", State: "standby", Owner: "n2", Epoch: 3, Backlog: 1}, {Feed: "b", State: "standby", Owner: "n2", Epoch: 1},
 		{Feed: "mine", State: "waiting", Owner: "n1", Epoch: 1}}
-	owner := []admin.FeedStatus{{Feed: "a", State: "failing", Owner: "n2", Epoch: 3, LastError: "disk full", Backlog: 7}, {Feed: "b", State: "failing", Owner: "n2", Epoch: 0},
+	owner := []adminapi.FeedStatus{{Feed: "a", State: "failing", Owner: "n2", Epoch: 3, LastError: "disk full", Backlog: 7}, {Feed: "b", State: "failing", Owner: "n2", Epoch: 0},
 		{Feed: "mine", State: "standby", Owner: "n1", Epoch: 1}}
 	silent := false
-	f.api.FeedOps.Remote = func(_ context.Context, m admin.Member) ([]admin.FeedStatus, error) {
+	f.api.FeedOps.Remote = func(_ context.Context, m adminapi.Member) ([]adminapi.FeedStatus, error) {
 		if silent || m.ID != "n2" {
 			return nil, errors.New("no answer")
 		}
 		return owner, nil
 	}
-	got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", "")
+	got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", "")
 	if got[0].LastError != "disk full" || got[0].Backlog != 7 || got[0].State != "failing" || got[1].State != "standby" || got[2].State != "waiting" {
 		t.Errorf("%+v", got)
 	}
 	silent = true
-	if got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].State != "standby" || got[0].Backlog != 1 {
+	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].State != "standby" || got[0].Backlog != 1 {
 		t.Errorf("the owner does not answer: %+v", got)
 	}
-	if got := want[[]admin.FeedStatus](f, 200, "GET", "/node/feeds", ""); got[0].State != "standby" {
+	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/node/feeds", ""); got[0].State != "standby" {
 		t.Errorf("%+v", got)
 	}
 }
@@ -112,12 +113,12 @@ func TestFeedsOfOthers(t *testing.T) {
 func TestFeedStatusHasTheLeadersCheckOfHolds(t *testing.T) {
 	const checked = "2027-01-01T06:00:00Z"
 	f := newFixture(t)
-	f.pool.Nodes = []admin.Member{{ID: "n2", HTTPS: "127.0.0.1:2", State: admin.StateLeader}}
-	f.pool.FeedList = []admin.FeedStatus{{Feed: "worm", Owner: "n1", LegalHolds: "set"}}
-	f.api.FeedOps.Remote = func(context.Context, admin.Member) ([]admin.FeedStatus, error) {
-		return []admin.FeedStatus{{Feed: "worm", HoldsChecked: checked}}, nil
+	f.pool.Nodes = []adminapi.Member{{ID: "n2", HTTPS: "127.0.0.1:2", State: adminapi.StateLeader}}
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "worm", Owner: "n1", LegalHolds: "set"}}
+	f.api.FeedOps.Remote = func(context.Context, adminapi.Member) ([]adminapi.FeedStatus, error) {
+		return []adminapi.FeedStatus{{Feed: "worm", HoldsChecked: checked}}, nil
 	}
-	if got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].HoldsChecked != checked {
+	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].HoldsChecked != checked {
 		t.Errorf("%+v", got)
 	}
 }
@@ -126,10 +127,10 @@ func TestFeedReplay(t *testing.T) {
 	f := newFixture(t)
 	replays(&f.api.Options)
 	f.refused(404, chat.CodeNotFound, "GET", "/feeds/j/replay", "")
-	want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
-	lines := func(path string) (out []admin.FeedFile) {
+	want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
+	lines := func(path string) (out []adminapi.FeedFile) {
 		for _, l := range strings.Split(strings.TrimSpace(f.do("GET", path, "").Body.String()), "\n") {
-			var v admin.FeedFile
+			var v adminapi.FeedFile
 			if err := json.Unmarshal([]byte(l), &v); err != nil {
 				t.Fatalf("%q: %v", l, err)
 			}
@@ -166,7 +167,7 @@ func TestComplianceConfigurationArchives(t *testing.T) {
 		t.Errorf("the configuration of another site: %+v", other)
 	}
 	set := want[objects.Compliance](f, 200, "PATCH", "/compliance/global", `{"adapter_type":"lyncxml","adapter_output_directory":"/a"}`)
-	if feed := want[admin.Feed](f, 200, "GET", "/feeds/"+set.Feed, ""); feed.Adapter != "lyncxml" || feed.Options["dir"] != "/a" {
+	if feed := want[adminapi.Feed](f, 200, "GET", "/feeds/"+set.Feed, ""); feed.Adapter != "lyncxml" || feed.Options["dir"] != "/a" {
 		t.Errorf("%+v: %+v", set, feed)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/admin/adminapi"
 )
 
 // expectWarning sends a change, and checks that it has one warning with a text, or none if the text is empty.
@@ -12,7 +12,7 @@ func (f *fixture) expectWarning(about, text, method, path, body string) {
 	f.t.Helper()
 	w := f.do(method, path, body)
 	var got []string
-	for _, warning := range w.Header().Values(admin.WarningHeader) {
+	for _, warning := range w.Header().Values(adminapi.WarningHeader) {
 		if strings.Contains(warning, about) {
 			got = append(got, warning)
 		}

@@ -5,7 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // unusedFirstRoom returns the room that parley init has made, if it is the only room of a category and has never had

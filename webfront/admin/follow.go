@@ -5,13 +5,13 @@ import (
 	"net/http"
 
 	"parley/log/event"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // followed is the log for a client that follows it. It ends when the client's token expires or is revoked, or when its
 // role is removed; the client gets no event after that.
 type followed struct {
-	Log
+	core.Log
 	api *API
 	r   *http.Request // the request with the token
 }

@@ -4,22 +4,23 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) grantRoutes() []core.Route {
 	return []core.Route{{Method: "POST", Path: "/policies/grant", Right: roles.PolicyGrant,
 		Summary: "Grant a policy to users, groups and organisational units, to all of them or none",
-		In:      GrantPolicy{}, Out: Granted{}, Params: []core.Param{core.WhatIf},
+		In:      adminapi.GrantPolicy{}, Out: adminapi.Granted{}, Params: []core.Param{core.WhatIf},
 		Handle: core.WithBody(a.core, a.grant)}}
 }
 
-func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *GrantPolicy) error {
+func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *adminapi.GrantPolicy) error {
 	cmd := &chat.GrantPolicy{}
 	var err error
 	if g.Policy != nil && *g.Policy != "" {
@@ -48,6 +49,6 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *Gr
 	}
 	return a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK,
-			Granted{Users: cmd.Users, Groups: groups, Units: units, Policy: cmd.Scope, Offset: out.Offset})
+			adminapi.Granted{Users: cmd.Users, Groups: groups, Units: units, Policy: cmd.Scope, Offset: out.Offset})
 	})
 }

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -23,7 +23,7 @@ func TestGrantsToGroupsAndUnits(t *testing.T) {
 	want[objects.Room](f, 201, "POST", "/rooms", `{"name":"Hall","category":"Sites"}`)
 	want[objects.Policy](f, 201, "POST", "/policies", `{"identity":"on","enable_persistent_chat":true}`)
 	want[objects.Policy](f, 201, "POST", "/policies", `{"identity":"off"}`)
-	grant := func(body string) { want[admin.Granted](f, 200, "POST", "/policies/grant", body) }
+	grant := func(body string) { want[adminapi.Granted](f, 200, "POST", "/policies/grant", body) }
 	wantPolicy := func(scope event.Scope, reason string) {
 		t.Helper()
 		u := want[objects.User](f, 200, "GET", "/users/zoe", "")
@@ -41,8 +41,8 @@ func TestGrantsToGroupsAndUnits(t *testing.T) {
 	grant(toStaff)
 	wantPolicy("user:on", "it allows chat, and is granted to the group Staff")
 	const why = `The policy "on" allows chat, through the group Desk, which is in the group Staff.`
-	conditions := want[[]admin.Condition](f, 200, "GET", "/rooms/Hall/why?user=zoe", "")
-	if !slices.ContainsFunc(conditions, func(c admin.Condition) bool { return c.Text == why }) {
+	conditions := want[[]adminapi.Condition](f, 200, "GET", "/rooms/Hall/why?user=zoe", "")
+	if !slices.ContainsFunc(conditions, func(c adminapi.Condition) bool { return c.Text == why }) {
 		t.Errorf("%+v", conditions)
 	}
 	grant(`{"units":["OU=Paris"],"policy":"off"}`)

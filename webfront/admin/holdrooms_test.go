@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -33,7 +34,7 @@ func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	f := newFixture(t)
 	f.deskWithCarol()
 	for _, path := range []string{"/holds/h?what_if=true", "/holds/h"} {
-		warning := f.do("PUT", path, `{"user_uri":["carol"]}`).Header().Get(admin.WarningHeader)
+		warning := f.do("PUT", path, `{"user_uri":["carol"]}`).Header().Get(adminapi.WarningHeader)
 		if !strings.Contains(warning, "leaves out 1 message that") || !strings.Contains(warning, "--with-rooms") {
 			t.Errorf("%s warns %q", path, warning)
 		}
@@ -46,10 +47,10 @@ func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	f.pool.Must(t, alice, &chat.Post{Room: desk.ID, Text: "newer than the hold"})
 
 	remove := func(word string) string { return fmt.Sprintf(`{"filter":%q,"remove":true}`, word) }
-	want[admin.Problem](f, 409, "POST", "/rooms/Desk/messages/remove", remove("during"))
-	want[admin.Problem](f, 409, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Problem](f, 409, "POST", "/rooms/Desk/messages/remove", remove("during"))
+	want[adminapi.Problem](f, 409, "DELETE", "/rooms/Desk", "")
 	for _, word := range []string{"newer", "after"} {
-		r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Desk/messages/remove", remove(word))
+		r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Desk/messages/remove", remove(word))
 		if r.Messages != 1 {
 			t.Errorf("%s: %+v", word, r)
 		}
@@ -60,7 +61,7 @@ func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	if p := want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`); p.Messages != 1 || p.Held != 1 {
 		t.Errorf("%+v", p)
 	}
-	foreseen := want[admin.WhatIf](f, 200, "PUT", "/holds/h?what_if=true", `{"with_rooms":false}`)
+	foreseen := want[adminapi.WhatIf](f, 200, "PUT", "/holds/h?what_if=true", `{"with_rooms":false}`)
 	if !strings.Contains(fmt.Sprint(foreseen.LowersCoverage), "without what they received in rooms") {
 		t.Errorf("%+v", foreseen)
 	}
@@ -70,7 +71,7 @@ func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"with_rooms":true}`)
-	warning := f.do("PUT", "/holds/h?what_if=true", `{"user_uri":["typo"]}`).Header().Get(admin.WarningHeader)
+	warning := f.do("PUT", "/holds/h?what_if=true", `{"user_uri":["typo"]}`).Header().Get(adminapi.WarningHeader)
 	if !strings.Contains(warning, "check the spelling") {
 		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)
 	}
@@ -99,7 +100,7 @@ func TestRoomThatIsReadDuringItsRemovalStays(t *testing.T) {
 		}
 		return nil
 	}
-	want[admin.Problem](f, 409, "DELETE", "/rooms/Hall", "")
+	want[adminapi.Problem](f, 409, "DELETE", "/rooms/Hall", "")
 	if f.pool.State().Holds().KeepsWholeRoom("h", hall.ID) {
 		t.Error("the hold was not resolved after the read")
 	}
@@ -114,10 +115,10 @@ func TestApprovalAfterACustodianHasRead(t *testing.T) {
 	request := p.asks("POST", "/rooms/Desk"+rm+"?reason=typo", `{"filter":"one","remove":true}`)
 	carol := chat.Origin{By: "sip:carol@contoso.test", Endpoint: "e2", Node: "n1", Incarnation: 1}
 	p.pool.Must(t, carol, &chat.ReadHistory{Room: p.id, Last: 1})
-	if listed := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0]; listed.State != "waiting" {
+	if listed := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0]; listed.State != "waiting" {
 		t.Errorf("%+v", listed)
 	}
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 }
 
 // The list of requests takes a replay slot, and must not wait for a second one to look up a hold.
@@ -131,7 +132,7 @@ func TestEffectOnAHoldWithRoomsNeedsOneSlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer done()
-	if effect := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect; effect.Unavailable != "" {
+	if effect := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect; effect.Unavailable != "" {
 		t.Errorf("%+v", effect)
 	}
 }

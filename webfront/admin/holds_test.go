@@ -5,10 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // All commands that would remove a message under a hold are refused, with the holds and messages. Others succeed.
@@ -26,11 +27,11 @@ func TestHolds(t *testing.T) {
 	f.refused(409, chat.CodeConflict, "PUT", "/holds/case%201", `{"create":true}`)
 	f.refused(404, chat.CodeNotFound, "PUT", "/holds/case%202", `{"rooms":["Nowhere"]}`)
 	f.refused(404, chat.CodeNotFound, "GET", "/holds/case%202", "")
-	if w := want[admin.WhatIf](f, 200, "PUT", "/holds/case%202?what_if=true", `{}`); len(w.Events) != 1 {
+	if w := want[adminapi.WhatIf](f, 200, "PUT", "/holds/case%202?what_if=true", `{}`); len(w.Events) != 1 {
 		t.Errorf("%+v", w)
 	}
 
-	named := func(p admin.Problem, messages string) {
+	named := func(p adminapi.Problem, messages string) {
 		t.Helper()
 		var rows []string
 		for _, row := range p.Rows {
@@ -42,17 +43,17 @@ func TestHolds(t *testing.T) {
 	}
 	one := `[{1 message 2 is kept by "case 1"}]`
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/messages/remove", `{}`), `[{2 message 2 is kept by "case 1"}]`)
-	named(want[admin.Problem](f, 409, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"user_uri":["bob"]}`), one)
+	named(want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"user_uri":["bob"]}`), one)
 	until := fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/clear", until), one)
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/clear?what_if=true", until), one)
 	named(f.refused(409, chat.CodeConflict, "DELETE", "/rooms/Lobby", ""), one)
-	if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["alice"],"filter":"one","remove":true}`); r.Messages != 1 {
+	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["alice"],"filter":"one","remove":true}`); r.Messages != 1 {
 		t.Errorf("what nobody keeps: %+v", r)
 	}
 
 	// A hold that is set between the check and the decision is respected.
-	want[admin.Removed](f, 200, "DELETE", "/holds/case%201?reason=settled", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/holds/case%201?reason=settled", "")
 	f.pool.BeforeSubmit = func(r chat.Request) error {
 		if _, clears := r.Command.(*chat.ClearRoom); clears {
 			f.pool.BeforeSubmit = nil
@@ -60,17 +61,17 @@ func TestHolds(t *testing.T) {
 		}
 		return nil
 	}
-	if p := want[admin.Problem](f, 409, "POST", "/rooms/Lobby/clear", until); p.Rule != "H1" || !strings.Contains(p.Detail, `"sudden"`) {
+	if p := want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/clear", until); p.Rule != "H1" || !strings.Contains(p.Detail, `"sudden"`) {
 		t.Errorf("%+v", p)
 	}
 	f.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, &chat.SetHold{Hold: "sudden", Info: event.HoldInfo{To: 1}})
-	if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
+	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
 		t.Errorf("a hold that keeps none of it: %+v", r)
 	}
 	if p, ok := f.last().Event.(*event.MessagesPurged); !ok || len(p.Keeps) != 1 || p.Days != 0 {
 		t.Errorf("the event does not say what it leaves: %+v", f.last().Event)
 	}
-	want[admin.Removed](f, 200, "DELETE", "/rooms/Lobby", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/rooms/Lobby", "")
 
 	if all := want[[]objects.Hold](f, 200, "GET", "/holds", ""); len(all) != 1 || all[0].Hold != "sudden" {
 		t.Errorf("%+v", all)
@@ -83,7 +84,7 @@ func TestHolds(t *testing.T) {
 // Expired messages are purged, those under a hold or not delivered stay, and what_if returns the numbers.
 func TestPurgeCategory(t *testing.T) {
 	receipts := event.Offset(1 << 40)
-	f := newFixture(t, func(o *admin.Options) { o.Receipts = func() event.Offset { return receipts } })
+	f := newFixture(t, func(o *core.Options) { o.Receipts = func() event.Offset { return receipts } })
 	f.talk()
 	f.pool.Advance(50 * 24 * 3600e9)
 	f.refused(409, chat.CodeConflict, "POST", "/categories/General/purge", `{}`)
@@ -116,7 +117,7 @@ func TestPurgeCategory(t *testing.T) {
 	if got := count("", `{}`); got != "rooms 0, messages 0, held 1, waiting 0, event false" {
 		t.Error(got)
 	}
-	want[admin.Removed](f, 200, "DELETE", "/holds/h", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/holds/h", "")
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 0, waiting 0, event true" {
 		t.Error(got)
 	}

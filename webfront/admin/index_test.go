@@ -16,7 +16,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // longLife fills three rooms, one of them without history, with posts, corrections, imports and removals. alice and carol
@@ -57,8 +57,8 @@ func longLife(f *fixture, r *rand.Rand) (period func() (since, until event.Time)
 func TestIndexChangesNoAnswer(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 1))
 	var read [2]int // messages of the history, with and without the index
-	counting := func(n *int) func(*admin.Options) {
-		return func(o *admin.Options) {
+	counting := func(n *int) func(*core.Options) {
+		return func(o *core.Options) {
 			all := o.History
 			o.History = func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
 				out, err := all(ctx, room, first, last)
@@ -68,7 +68,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 		}
 	}
 	with := newFixture(t, counting(&read[0]))
-	without := fixtureOf(t, with.pool, counting(&read[1]), func(o *admin.Options) { o.Index = nil })
+	without := fixtureOf(t, with.pool, counting(&read[1]), func(o *core.Options) { o.Index = nil })
 	period := longLife(with, r)
 
 	t.Run("messages", func(t *testing.T) {

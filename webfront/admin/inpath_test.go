@@ -3,8 +3,8 @@ package admin_test
 import (
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func TestNameInQuery(t *testing.T) {
@@ -21,7 +21,7 @@ func TestNameInQuery(t *testing.T) {
 	}
 	// Both spellings are one request.
 	for _, path := range []string{"/categories/-?in_path=2026%2F14", "/categories/2026%2F14"} {
-		if got := want[admin.Removed](f, 200, "DELETE", path, "", admin.KeyHeader, "k"); got.Removed != "2026/14" {
+		if got := want[adminapi.Removed](f, 200, "DELETE", path, "", adminapi.KeyHeader, "k"); got.Removed != "2026/14" {
 			t.Errorf("%s: %+v", path, got)
 		}
 	}

@@ -18,8 +18,8 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/notify"
 	"parley/webfront/internal/tickets"
 	"parley/webfront/provider"
@@ -60,7 +60,7 @@ func newInviter(t *testing.T, sso *provider.Provider) *inviter {
 
 func inviterOf(t *testing.T, pool *admintest.Pool, sso *provider.Provider) *inviter {
 	f := &inviter{sso: sso}
-	f.fixture = fixtureOf(t, pool, func(o *admin.Options) {
+	f.fixture = fixtureOf(t, pool, func(o *core.Options) {
 		f.leader = f.newNode(pool)
 		o.Pool = plannedPool{pool, &f.hasPlan}
 		o.SingleSignOn, o.Mail, o.PageURL = sso, f.leader.Sender, f.leader.Sender.PageURL
@@ -243,7 +243,7 @@ func TestInviteAsksAboutOtherDomains(t *testing.T) {
 	if got := fmt.Sprint(f.invite("?what_if=true", list).Outside); got != "[{partner.test 1 [All] false}]" {
 		t.Errorf("outside: %s", got)
 	}
-	want[admin.Problem](f.fixture, 409, "POST", "/invitations", `{"list":"`+list+`","domains":["other.test"]}`)
+	want[adminapi.Problem](f.fixture, 409, "POST", "/invitations", `{"list":"`+list+`","domains":["other.test"]}`)
 	if f.accounts() != 0 {
 		t.Error("accounts were made without the confirmation")
 	}
@@ -255,7 +255,7 @@ func TestInviteAsksAboutOtherDomains(t *testing.T) {
 func TestInviteLeadsToTheProvider(t *testing.T) {
 	f := newInviter(t, provider.New(provider.Config{Name: "Okta"}))
 	want[objects.User](f.fixture, 201, "POST", "/users", `{"user":"old"}`)
-	want[admin.PasswordLink](f.fixture, 200, "POST", "/users/old/password-link", "{}")
+	want[adminapi.PasswordLink](f.fixture, 200, "POST", "/users/old/password-link", "{}")
 	for _, person := range f.invite("", "old@contoso.test, new@contoso.test").People {
 		mail, _ := f.mails.Load(person.Address)
 		if text := fmt.Sprint(mail); !strings.Contains(text, "/provider") || strings.Contains(text, "password") {

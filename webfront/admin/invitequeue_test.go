@@ -12,7 +12,6 @@ import (
 	"parley/internal/base/mailerr"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -191,7 +190,7 @@ func TestInviteWithoutPassword(t *testing.T) {
 			t.Errorf("%s, with %d mails", got, f.count.Load())
 		}
 	}
-	want[admin.Problem](f.fixture, 400, "POST", "/invitations", `{"list":"a@contoso.test","without_password":true}`)
+	want[adminapi.Problem](f.fixture, 400, "POST", "/invitations", `{"list":"a@contoso.test","without_password":true}`)
 }
 
 func TestPastedAddresses(t *testing.T) {
@@ -225,7 +224,7 @@ func TestPastedAddresses(t *testing.T) {
 	if group.Email != "tax@contoso.test" {
 		t.Errorf("the group has the mail address %q", group.Email)
 	}
-	problem := want[admin.Problem](f, 400, "POST", "/users", `{"user":"Dan Fox"}`)
+	problem := want[adminapi.Problem](f, 400, "POST", "/users", `{"user":"Dan Fox"}`)
 	if strings.Contains(strings.ToLower(problem.Detail), "sip") {
 		t.Error(problem.Detail)
 	}

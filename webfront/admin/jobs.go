@@ -16,11 +16,11 @@ func (a *API) listJobs(w http.ResponseWriter, r *http.Request) error {
 }
 
 // performerOf returns the leader, or the node to which it has delegated a job.
-func (a *API) performerOf(job string) Member {
+func (a *API) performerOf(job string) adminapi.Member {
 	members := a.Pool.Members()
 	if a.Performer != nil {
 		performer := a.Performer(job)
-		if i := slices.IndexFunc(members, func(m Member) bool { return m.ID == performer }); i >= 0 {
+		if i := slices.IndexFunc(members, func(m adminapi.Member) bool { return m.ID == performer }); i >= 0 {
 			return members[i]
 		}
 	}
@@ -28,7 +28,7 @@ func (a *API) performerOf(job string) Member {
 }
 
 // jobRows lists the jobs of all nodes, beginning with those that need attention.
-func jobRows(machines []Machine, allNodes bool) []adminapi.JobStatus {
+func jobRows(machines []adminapi.Machine, allNodes bool) []adminapi.JobStatus {
 	rows := []adminapi.JobStatus{}
 	for _, m := range machines {
 		if len(m.Jobs) == 0 {

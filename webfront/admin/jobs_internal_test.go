@@ -10,14 +10,14 @@ import (
 )
 
 func TestJobListShowsEveryFailureAndEachJobOnce(t *testing.T) {
-	machine := func(node event.NodeID, mail, retention string) Machine {
-		return Machine{Node: node, Jobs: []adminapi.JobStatus{
+	machine := func(node event.NodeID, mail, retention string) adminapi.Machine {
+		return adminapi.Machine{Node: node, Jobs: []adminapi.JobStatus{
 			{Job: "erasure", Node: node, State: "running"},
 			{Job: "mail", Node: node, State: mail},
 			{Job: "retention", Node: node, State: retention},
 		}}
 	}
-	machines := []Machine{
+	machines := []adminapi.Machine{
 		machine("n1", "waiting", "not-leader"), machine("n2", "failing", "waiting"),
 		machine("n3", "failing", "not-leader"), {Node: "n4", Error: "connection refused"},
 	}

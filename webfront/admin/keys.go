@@ -17,7 +17,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) keyRoutes() []core.Route {
@@ -29,7 +29,7 @@ func (a *API) keyRoutes() []core.Route {
 		{Method: "GET", Path: "/keys/secrets", Right: roles.PoolRead, Out: []adminapi.UnsafeSecrets{},
 			Handle:  a.unsafeSecrets,
 			Summary: "Passwords, second factors and other secrets whose key is revoked or missing"},
-		{Method: "POST", Path: "/keys", Right: roles.KeyRotate, In: RotateKey{}, Out: []objects.Key{},
+		{Method: "POST", Path: "/keys", Right: roles.KeyRotate, In: adminapi.RotateKey{}, Out: []objects.Key{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.rotateKey),
 			Summary: "Replace the key that signs checkpoints; the node that answers must have both keys, the others the new one"},
 	}
@@ -109,7 +109,7 @@ func (a *API) listKeys(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, keys)
 }
 
-func (a *API) rotateKey(w http.ResponseWriter, r *http.Request, o chat.Origin, c *RotateKey) error {
+func (a *API) rotateKey(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.RotateKey) error {
 	if a.Keys == nil {
 		return a.core.NoKey()
 	}
@@ -183,6 +183,6 @@ func (a *API) unsafeSecrets(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Keys asks another node for its keys.
-func (n *Nodes) Keys(ctx context.Context, m Member) (k objects.NodeKeys, err error) {
+func (n *Nodes) Keys(ctx context.Context, m adminapi.Member) (k objects.NodeKeys, err error) {
 	return k, n.ask(ctx, m, "/node/keys", url.Values{}, &k)
 }

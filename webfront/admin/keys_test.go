@@ -9,10 +9,11 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // ring is a key ring in memory.
@@ -53,16 +54,16 @@ func TestKeys(t *testing.T) {
 	r := new(ring)
 	first, second := r.add(t), r.add(t)
 	others := map[event.NodeID][]string{}
-	f := newFixture(t, func(o *admin.Options) {
+	f := newFixture(t, func(o *core.Options) {
 		o.Keys = r
-		o.RemoteKeys = func(_ context.Context, m admin.Member) (objects.NodeKeys, error) {
+		o.RemoteKeys = func(_ context.Context, m adminapi.Member) (objects.NodeKeys, error) {
 			if others[m.ID] == nil {
 				return objects.NodeKeys{}, errors.New("down")
 			}
 			return objects.NodeKeys{Node: m.ID, Keys: others[m.ID]}, nil
 		}
 	})
-	f.pool.Nodes = []admin.Member{{ID: "n1", State: admin.StateLeader}, {ID: "n2", HTTPS: "b", State: admin.StateVoter}, {ID: "n3", HTTPS: "c", State: admin.StateVoter}}
+	f.pool.Nodes = []adminapi.Member{{ID: "n1", State: adminapi.StateLeader}, {ID: "n2", HTTPS: "b", State: adminapi.StateVoter}, {ID: "n3", HTTPS: "c", State: adminapi.StateVoter}}
 	others["n2"], others["n3"] = []string{first}, []string{first}
 	states := func() (out []string) {
 		for _, k := range want[[]objects.Key](f, 200, "GET", "/keys", "") {
@@ -80,7 +81,7 @@ func TestKeys(t *testing.T) {
 	for id := range others {
 		others[id] = []string{first, second}
 	}
-	want[admin.WhatIf](f, 200, "POST", "/keys?what_if=true", `{"key":"`+hash+`"}`)
+	want[adminapi.WhatIf](f, 200, "POST", "/keys?what_if=true", `{"key":"`+hash+`"}`)
 	keys := want[[]objects.Key](f, 200, "POST", "/keys", `{"key":"`+hash+`","revoke":true,"reason":"stolen"}`)
 	e, ok := f.last().Event.(*event.SigningKeyRotated)
 	if !ok || e.Old != first || e.New != second || e.RevokedFrom != f.last().Offset || e.Reason != "stolen" {

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"parley/internal/past/recipients"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 

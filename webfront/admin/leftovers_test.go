@@ -3,10 +3,10 @@ package admin_test
 import (
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // A replacement text goes with the last message that has it.
@@ -39,12 +39,12 @@ func TestRoomTakesItsTexts(t *testing.T) {
 	held := change("Desk", `{"description":"second"}`)
 	p.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, &chat.SetHold{Hold: "case",
 		Info: event.HoldInfo{FromOffset: held, Categories: []event.CategoryID{must(p.pool.State().Room(p.id)).Info.Category}}})
-	if r := want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", ""); r.Note == "" || p.at(r.Offset).Kind() != event.KindRoomRemoved {
+	if r := want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", ""); r.Note == "" || p.at(r.Offset).Kind() != event.KindRoomRemoved {
 		t.Errorf("%+v", r)
 	}
 	p.erased(gone...)
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
 	left, err := p.pool.Traces.Leftovers(t.Context(), p.pool.State(), "")
 	if err != nil || len(left) != 1 {
 		t.Fatal(left, err)

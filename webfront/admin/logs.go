@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/dump"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
@@ -16,7 +17,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/past"
 )
 
@@ -38,7 +39,7 @@ func (a *API) logRoutes() []core.Route {
 			Params: []core.Param{{Name: "at", Doc: "offset, or time in RFC 3339"}, {Name: "room", Doc: "ma-chan URI, GUID, or the name at that time"},
 				{Name: "messages", Kind: "integer", Doc: "number of last messages, 0 to 10000; default 25"}}},
 		{Method: "GET", Path: "/log/verify", Right: roles.LogVerify, PerNode: true,
-			Lines: true, Out: VerifyResult{}, Handle: a.logVerify,
+			Lines: true, Out: adminapi.VerifyResult{}, Handle: a.logVerify,
 			Params:  []core.Param{from, to, {Name: "size", Kind: "integer", Many: true, Doc: "size of a checkpoint; the result then has the root of that many events"}},
 			Summary: "Verify the log of the node that answers; answers with lines of progress, then the result or a problem"},
 	}
@@ -166,7 +167,7 @@ func progressIn(s *answer.Stream) func(done, total event.Offset) {
 	return func(done, total event.Offset) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(VerifyProgress{Done: done, Total: total}) // if the client has gone, the request's context ends
+			_ = s.Object(adminapi.VerifyProgress{Done: done, Total: total}) // if the client has gone, the request's context ends
 		}
 	}
 }
@@ -198,7 +199,7 @@ func (a *API) logVerify(w http.ResponseWriter, r *http.Request) error {
 }
 
 // verifyIndex compares the roots of the verifiable index in the events 1..last, which are verified already.
-func verifyIndex(ctx context.Context, l Log, last event.Offset, progress func(done, total event.Offset),
+func verifyIndex(ctx context.Context, l core.Log, last event.Offset, progress func(done, total event.Offset),
 ) (roots uint64, err error) {
 	roots, err = eventindex.Verify(ctx, l, last, func(done event.Offset) {
 		if progress != nil {
@@ -214,30 +215,30 @@ func verifyIndex(ctx context.Context, l Log, last event.Offset, progress func(do
 // Verify verifies the events from..to of a log whose committed head is head. With from 0 and to 0 it verifies
 // everything, including uncommitted entries. From event 1 on, it also computes the roots of the verifiable index
 // again. It is also used for stopped directories.
-func Verify(ctx context.Context, l Log, head, from, to event.Offset, progress func(done, total event.Offset)) (VerifyResult, error) {
+func Verify(ctx context.Context, l core.Log, head, from, to event.Offset, progress func(done, total event.Offset)) (adminapi.VerifyResult, error) {
 	if err := core.CheckRange(from, to, head); err != nil {
-		return VerifyResult{}, err
+		return adminapi.VerifyResult{}, err
 	}
 	if err := l.Verify(ctx, from, to, progress); err != nil {
-		return VerifyResult{}, err
+		return adminapi.VerifyResult{}, err
 	}
 	if head == 0 {
-		return VerifyResult{OK: true}, nil
+		return adminapi.VerifyResult{OK: true}, nil
 	}
 	if to == 0 {
 		to = head
 	}
 	last, err := l.Read(to, 1)
 	if err != nil {
-		return VerifyResult{}, err
+		return adminapi.VerifyResult{}, err
 	}
 	if len(last) == 0 {
-		return VerifyResult{}, fmt.Errorf("event %d is missing at the end of the log: %w", to, event.ErrCorrupt)
+		return adminapi.VerifyResult{}, fmt.Errorf("event %d is missing at the end of the log: %w", to, event.ErrCorrupt)
 	}
-	out := VerifyResult{OK: true, First: max(from, 1), Last: to, Chain: last[0].Chain.String()}
+	out := adminapi.VerifyResult{OK: true, First: max(from, 1), Last: to, Chain: last[0].Chain.String()}
 	if from <= 1 {
 		if out.IndexRoots, err = verifyIndex(ctx, l, to, progress); err != nil {
-			return VerifyResult{}, err
+			return adminapi.VerifyResult{}, err
 		}
 	}
 	if next, err := l.Read(to+1, 1); err == nil && len(next) > 0 { // damage after the verified events does not concern them

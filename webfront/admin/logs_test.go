@@ -15,20 +15,21 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 type eventLine struct {
-	Offset  uint64         `json:"offset"`
-	Kind    string         `json:"kind"`
-	By      string         `json:"by"`
-	Room    string         `json:"room"`
-	Body    string         `json:"body"`
-	ID      uint64         `json:"message_id"`
-	Problem *admin.Problem `json:"problem"`
+	Offset  uint64            `json:"offset"`
+	Kind    string            `json:"kind"`
+	By      string            `json:"by"`
+	Room    string            `json:"room"`
+	Body    string            `json:"body"`
+	ID      uint64            `json:"message_id"`
+	Problem *adminapi.Problem `json:"problem"`
 }
 
 func lines(t *testing.T, body string) (out []eventLine) {
@@ -170,7 +171,7 @@ func TestLogFollow(t *testing.T) {
 	defer srv.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+admin.Prefix+"/log/events?follow=true&kind=posted", nil)
+	req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+adminapi.Prefix+"/log/events?follow=true&kind=posted", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +206,7 @@ func TestLogFollowIsRecordedBeforeANewTopic(t *testing.T) {
 	room := f.talk()
 	srv := httptest.NewServer(f.api)
 	defer srv.Close()
-	url := srv.URL + admin.Prefix + "/log/events?follow=true&kind=room_changed"
+	url := srv.URL + adminapi.Prefix + "/log/events?follow=true&kind=room_changed"
 	req, err := http.NewRequestWithContext(t.Context(), "GET", url, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -236,7 +237,7 @@ func TestLogFollowEnds(t *testing.T) {
 	}{
 		"revoked": {401, func(f *fixture, token string) { want[struct{}](f, 200, "DELETE", "/admin-tokens/"+token, "") }},
 		"role": {403, func(f *fixture, _ string) {
-			want[admin.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`)
+			want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`)
 		}},
 		"expired": {401, func(f *fixture, _ string) { f.pool.Advance(time.Hour) }}, // without new events in the log
 	} {
@@ -244,12 +245,12 @@ func TestLogFollowEnds(t *testing.T) {
 			f := newFixture(t)
 			room := f.talk()
 			expires := f.pool.Now().UTC().Add(30 * time.Minute).Format(time.RFC3339)
-			tok := want[admin.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"],"expires":%q}`, hashOf("ann's"), expires))
+			tok := want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"],"expires":%q}`, hashOf("ann's"), expires))
 			srv := httptest.NewServer(f.api)
 			defer srv.Close()
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second) // a stream that does not end must not hang the test
 			defer cancel()
-			req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+admin.Prefix+"/log/events?follow=true&kind=posted", nil)
+			req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+adminapi.Prefix+"/log/events?follow=true&kind=posted", nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -284,7 +285,7 @@ func TestLogFollowEnds(t *testing.T) {
 
 // brokenLog returns damage from an offset on.
 type brokenLog struct {
-	admin.Log
+	core.Log
 	from event.Offset
 }
 
@@ -302,18 +303,18 @@ func (l *brokenLog) Verify(ctx context.Context, first, last event.Offset, progre
 func TestLogVerify(t *testing.T) {
 	f := newFixture(t)
 	f.talk()
-	res := want[admin.VerifyResult](f, 200, "GET", "/log/verify", "")
+	res := want[adminapi.VerifyResult](f, 200, "GET", "/log/verify", "")
 	if !res.OK || res.First != 1 || res.Last != f.head() || res.Chain != f.pool.Log.Head().Chain.String() {
 		t.Errorf("whole: %+v", res)
 	}
-	res = want[admin.VerifyResult](f, 200, "GET", "/log/verify?from=2&to=4", "")
+	res = want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?from=2&to=4", "")
 	if !res.OK || res.First != 2 || res.Last != 4 {
 		t.Errorf("part: %+v", res)
 	}
-	res = want[admin.VerifyResult](f, 200, "GET", "/log/verify?size=3&size=1&size=3", "")
+	res = want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?size=3&size=1&size=3", "")
 	first := f.at(1)
 	one := first.RecordHash()
-	if len(res.Trees) != 2 || res.Trees[0] != (admin.Tree{Size: 1, Root: base64.StdEncoding.EncodeToString(one[:])}) || res.Trees[1].Size != 3 || res.Trees[1].Root == "" {
+	if len(res.Trees) != 2 || res.Trees[0] != (adminapi.Tree{Size: 1, Root: base64.StdEncoding.EncodeToString(one[:])}) || res.Trees[1].Size != 3 || res.Trees[1].Root == "" {
 		t.Errorf("trees: %+v", res.Trees)
 	}
 	f.refused(400, chat.CodeInvalid, "GET", "/log/verify?size=0", "")
@@ -329,14 +330,14 @@ func TestLogVerify(t *testing.T) {
 // A node that is behind is not taken for one whose log was put back.
 func TestVerifyBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, func(o *admin.Options) {
-			o.Remote = func(context.Context, admin.Member, event.Offset) (admin.NodeStatus, error) {
-				return admin.NodeStatus{Committed: 50}, nil
+		f := newFixture(t, func(o *core.Options) {
+			o.Remote = func(context.Context, adminapi.Member, event.Offset) (adminapi.NodeStatus, error) {
+				return adminapi.NodeStatus{Committed: 50}, nil
 			}
 		})
-		f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n2", HTTPS: "127.0.0.1:1", State: admin.StateVoter})
+		f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", HTTPS: "127.0.0.1:1", State: adminapi.StateVoter})
 		f.refused(503, chat.CodeUnavailable, "GET", "/log/verify?size=50", "")
-		if res := want[admin.VerifyResult](f, 200, "GET", "/log/verify?size=51", ""); len(res.Trees) != 1 || res.Trees[0] != (admin.Tree{Size: 51}) {
+		if res := want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?size=51", ""); len(res.Trees) != 1 || res.Trees[0] != (adminapi.Tree{Size: 51}) {
 			t.Errorf("%+v", res)
 		}
 	})
@@ -347,18 +348,18 @@ func TestDamage(t *testing.T) {
 	f.talk()
 	broken := &brokenLog{f.pool.Log, 5}
 	f.api.Log = broken
-	f.refused(500, admin.CodeCorrupt, "GET", "/log/verify", "")
+	f.refused(500, adminapi.CodeCorrupt, "GET", "/log/verify", "")
 	got := lines(t, f.do("GET", "/log/events", "").Body.String())
 	if len(got) != 5 || got[3].Offset != 4 || got[4].Problem == nil || !errors.Is(got[4].Problem, event.ErrCorrupt) {
 		t.Errorf("dump of a damaged log: %+v", got)
 	}
 	broken.from = 1
-	f.refused(500, admin.CodeCorrupt, "GET", "/log/events", "")
+	f.refused(500, adminapi.CodeCorrupt, "GET", "/log/events", "")
 }
 
 // heldLog blocks readers until the test releases them.
 type heldLog struct {
-	admin.Log
+	core.Log
 	held    atomic.Bool
 	entered chan struct{}
 	let     chan struct{}
@@ -376,7 +377,7 @@ func (l *heldLog) Read(from event.Offset, n int) ([]event.Envelope, error) {
 // not recorded.
 func TestPastStatesAreBounded(t *testing.T) {
 	log := &heldLog{entered: make(chan struct{}), let: make(chan struct{})}
-	f := newFixture(t, func(o *admin.Options) { log.Log, o.Log = o.Log, log })
+	f := newFixture(t, func(o *core.Options) { log.Log, o.Log = o.Log, log })
 	f.talk()
 	head := f.head()
 	path := func(back int) string { return fmt.Sprintf("/log/state?at=%d", int(head)-back) }

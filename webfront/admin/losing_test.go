@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func TestPreviewsAndImportsKnowWalls(t *testing.T) {
@@ -20,12 +20,12 @@ func TestPreviewsAndImportsKnowWalls(t *testing.T) {
 	f.pool.Must(t, chat.Origin{By: "admin:root", Trusted: true},
 		&chat.SetWall{Info: event.WallInfo{Name: "deals", A: event.GroupPrincipal(banking.ID), B: event.GroupPrincipal(research.ID)}})
 
-	losing := want[admin.WhatIf](f, 200, "PATCH", "/groups/Research?what_if=true", `{"members":{"add":["carol"]}}`).Losing
+	losing := want[adminapi.WhatIf](f, 200, "PATCH", "/groups/Research?what_if=true", `{"members":{"add":["carol"]}}`).Losing
 	if losing == nil || len(losing.Users) != 1 || !slices.Equal(losing.Users[0].Rooms, []string{"Deal"}) {
 		t.Errorf("the preview says %+v", losing)
 	}
 	for _, query := range []string{"?what_if=true", ""} {
-		got := want[admin.DirectoryImported](f, 200, "POST", "/directory/import"+query, `{"rows":[{"line":2,"kind":"group","name":"Research","members":["alice@contoso.test"]}]}`).Walls
+		got := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import"+query, `{"rows":[{"line":2,"kind":"group","name":"Research","members":["alice@contoso.test"]}]}`).Walls
 		if got == nil || !slices.Equal(*got,
 			[]string{`barrier "deals": alice@contoso.test is on both sides, and has only exempt rooms`,
 				`barrier "deals": alice@contoso.test moves from "Banking" to both sides, and loses 1 room`,
@@ -45,7 +45,7 @@ func TestPreviewNamesWhoCanNoLongerPostOrManage(t *testing.T) {
 		`{"managers":{"set":["bob"]}}`:                         "carol@contoso.test manage [Deal]",
 		`{"members":{"remove":["bob"]}}`:                       "",
 	} {
-		losing := want[admin.WhatIf](f, 200, "PATCH", "/rooms/Deal?what_if=true", change).Losing
+		losing := want[adminapi.WhatIf](f, 200, "PATCH", "/rooms/Deal?what_if=true", change).Losing
 		if losing == nil {
 			t.Fatalf("%s takes nothing from anybody", change)
 		}

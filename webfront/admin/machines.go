@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
@@ -17,7 +18,7 @@ func (a *API) getMachine(w http.ResponseWriter, r *http.Request) error {
 	if a.Machine == nil {
 		return chat.Refuse(chat.CodeUnavailable, "this node cannot tell its clock, disk and settings; ask another one")
 	}
-	m, err := a.Machine(r.Context(), Member{ID: a.Options.Node})
+	m, err := a.Machine(r.Context(), adminapi.Member{ID: a.Options.Node})
 	if err != nil {
 		return err
 	}
@@ -28,14 +29,14 @@ func (a *API) listMachines(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, a.machines(r.Context()))
 }
 
-func (a *API) machines(ctx context.Context) []Machine {
+func (a *API) machines(ctx context.Context) []adminapi.Machine {
 	if a.Machine == nil {
-		return []Machine{}
+		return []adminapi.Machine{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, machineWithin)
 	defer cancel()
 	members := a.Pool.Members()
-	out := make([]Machine, len(members))
+	out := make([]adminapi.Machine, len(members))
 	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
@@ -44,7 +45,7 @@ func (a *API) machines(ctx context.Context) []Machine {
 			before := time.Now()
 			got, err := a.Machine(ctx, m)
 			if err != nil {
-				got = Machine{Error: err.Error()}
+				got = adminapi.Machine{Error: err.Error()}
 			}
 			got.Node, got.AskedMS = m.ID, before.Add(time.Since(before)/2).UnixMilli()
 			out[i] = got

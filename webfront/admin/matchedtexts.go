@@ -6,9 +6,10 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // matchedTexts returns the requests that erase the texts of content policies, such as blocked messages, that a removal
@@ -39,10 +40,10 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 	}
 	const texts = "blocked messages and other texts of content policies"
 	if erased > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf("%s that this removal includes: %d", texts, erased))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("%s that this removal includes: %d", texts, erased))
 	}
 	if kept > 0 {
-		w.Header().Add(WarningHeader,
+		w.Header().Add(adminapi.WarningHeader,
 			fmt.Sprintf("%s that stay because a legal hold or a minimum retention covers them: %d", texts, kept))
 	}
 	return reqs, nil

@@ -12,7 +12,6 @@ import (
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
@@ -60,7 +59,7 @@ func TestTermsAndMarksLeaveTheHoldAsItIs(t *testing.T) {
 		"Unmarked 1 message in the hold “H”; Marked 1 message to withhold in the hold “H”; "+
 			"Marked 2 messages to produce in the hold “H”; Set the search terms of the hold “H” to “two OR hawk”")
 
-	want[admin.Removed](f, 200, "DELETE", "/holds/H", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/holds/H", "")
 	f.same("released", f.matterOf("H"), "two OR hawk: Hall/2 withhold advice")
 	f.refused(409, chat.CodeConflict, "PUT", "/holds/H/terms", `{"terms":"late"}`)
 	f.refused(409, chat.CodeConflict, "GET", "/messages/page?hold=H", "")
@@ -185,7 +184,7 @@ func TestTermsAndReasonsAreErasedOnlyAfterTheRelease(t *testing.T) {
 	erase := func(offset event.Offset) string { return fmt.Sprintf(`{"offset":%d}`, offset) }
 	f.refused(409, chat.CodeConflict, "POST", "/searches/erase", erase(terms.Offset))
 	f.refused(409, chat.CodeConflict, "POST", "/searches/erase", erase(marks.Offset))
-	want[admin.Removed](f, 200, "DELETE", "/holds/H", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/holds/H", "")
 	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(terms.Offset))
 	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(marks.Offset))
 }

@@ -14,7 +14,7 @@ import (
 	"parley/internal/text/excerpt"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -256,19 +256,19 @@ func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *c
 	if !l.search {
 		return shown, err
 	}
-	found := FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}
+	found := adminapi.FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}
 	return withExcerpts(found, l.own.InFiles.Excerpts(ctx, m.Links)), cmp.Or(err, l.own.InFiles.Err())
 }
 
-func withExcerpts(m FoundMessage, excerpts []excerpt.OfFile) FoundMessage {
+func withExcerpts(m adminapi.FoundMessage, excerpts []excerpt.OfFile) adminapi.FoundMessage {
 	if len(excerpts) > 0 {
 		m.Excerpts = &excerpts
 	}
 	return m
 }
 
-func showOtherText(s *chat.State, t *desk.OtherText) FoundMessage {
-	message := Message{Room: chat.RoomURI(s.Domain(), t.Room), Offset: t.Offset, At: t.At, By: t.Author, Body: t.Text}
-	found := FoundMessage{Message: message, RoomName: t.RoomName, Author: t.Author, Text: t.Text, Kind: t.Kind}
+func showOtherText(s *chat.State, t *desk.OtherText) adminapi.FoundMessage {
+	message := adminapi.Message{Room: chat.RoomURI(s.Domain(), t.Room), Offset: t.Offset, At: t.At, By: t.Author, Body: t.Text}
+	found := adminapi.FoundMessage{Message: message, RoomName: t.RoomName, Author: t.Author, Text: t.Text, Kind: t.Kind}
 	return withExcerpts(found, t.Excerpts)
 }

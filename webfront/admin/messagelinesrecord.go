@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"net/http"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/internal/front/filesearch"
 	"parley/log/event"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -28,7 +29,7 @@ type recordedLines struct {
 // add sends a line, or lets it wait. If the answer does not go on, err is for the handler to return.
 func (o *recordedLines) add(line any) (goesOn bool, err error) {
 	o.waiting = append(o.waiting, line)
-	if found, ok := line.(FoundMessage); ok && found.Excerpts != nil {
+	if found, ok := line.(adminapi.FoundMessage); ok && found.Excerpts != nil {
 		o.excerpts = desk.AppendFileHits(o.excerpts, *found.Excerpts, o.files)
 	}
 	if len(o.excerpts) > 0 && len(o.waiting) < maxWaitingLines {

@@ -14,7 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -23,20 +23,20 @@ func (a *API) messageRoutes() []core.Route {
 		{Name: "case_sensitive", Kind: "boolean"}, {Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
 		core.PostedBy, core.WithConversations, core.WithRooms, core.ResultSize}
 	return []core.Route{
-		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true, Out: Message{}, Lines: true,
+		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.Message{}, Lines: true,
 			Summary: "Messages of a room, oldest first", Handle: a.getMessages,
 			Params: append(slices.Clip(selecting),
 				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
-		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: FoundMessage{}, Lines: true,
+		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.FoundMessage{}, Lines: true,
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first",
 			Handle:  a.core.SearchingHold(a.searchMessages),
 			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
 				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold, core.FileContents})},
-		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
+		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: adminapi.RemoveMessages{}, Out: adminapi.MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.removeMessages)},
-		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: ClearRoom{}, Out: MessagesRemoved{},
+		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: adminapi.ClearRoom{}, Out: adminapi.MessagesRemoved{},
 			Summary: "Remove all messages of a room up to and including a time", Params: []core.Param{core.WhatIf},
 			Handle: core.WithBody(a.core, a.clearRoom)},
 		{Method: "POST", Path: "/searches/erase", Right: roles.MessageRemove,
@@ -48,7 +48,7 @@ func (a *API) messageRoutes() []core.Route {
 const filterHasNoOperators = "a filter has only words; to select messages with any of them, add --match-clause or"
 
 // eventQuery converts the query for the rules, and adds warnings about it to the answer.
-func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
+func eventQuery(m *adminapi.MessageQuery, w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
 	q = event.Query{Text: m.Filter, Match: event.Match(objects.Lower(m.MatchClause)), CaseSensitive: m.CaseSensitive}
 	switch q.Match {
 	case "":
@@ -65,7 +65,7 @@ func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.
 		return q, err
 	}
 	if q.To != 0 && q.From > q.To {
-		w.Header().Add(WarningHeader, "the start date is after the end date, so no message matches")
+		w.Header().Add(adminapi.WarningHeader, "the start date is after the end date, so no message matches")
 	}
 	if q.Authors, err = objects.Authors(s, m.UserURI); err != nil {
 		return q, err
@@ -76,7 +76,7 @@ func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.
 }
 
 // selectionOf converts the query for a room.
-func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room,
+func selectionOf(m *adminapi.MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room,
 ) (sel core.Selection, err error) {
 	ids := slices.Clone(m.IDs)
 	if m.ID != nil {
@@ -94,8 +94,8 @@ func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room cha
 }
 
 // queryIn returns the query in the address of a request.
-func queryIn(v url.Values) (MessageQuery, error) {
-	q := MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"), CaseSensitive: v.Get("case_sensitive") == "true",
+func queryIn(v url.Values) (adminapi.MessageQuery, error) {
+	q := adminapi.MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"), CaseSensitive: v.Get("case_sensitive") == "true",
 		StartDate: v.Get("start_date"), EndDate: v.Get("end_date"), UserURI: v["user_uri"]}
 	for _, text := range v["id"] {
 		id, err := strconv.ParseUint(text, 10, 63)
@@ -151,13 +151,13 @@ func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, ty
 	return nil
 }
 
-func showMessage(room string, m *core.StoredMessage) Message {
-	out := Message{Room: room, ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Alert: m.Alert, Title: m.Title, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
+func showMessage(room string, m *core.StoredMessage) adminapi.Message {
+	out := adminapi.Message{Room: room, ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Alert: m.Alert, Title: m.Title, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
 		Bot:     m.Bot,
 		ByAdmin: m.ByAdmin, Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, Unlogged: m.Unlogged && !m.Hidden, Hidden: m.Hidden, Traits: m.Traits}
-	var links []MessageLink
+	var links []adminapi.MessageLink
 	for _, l := range m.Links {
-		links, out.Links = append(links, MessageLink{Kind: l.Kind, Name: l.Name, URI: l.URI}), &links
+		links, out.Links = append(links, adminapi.MessageLink{Kind: l.Kind, Name: l.Name, URI: l.URI}), &links
 	}
 	if said, other := rtf.Other(m.RTF, m.Text); other {
 		out.RTFWords = said
@@ -165,7 +165,7 @@ func showMessage(room string, m *core.StoredMessage) Message {
 	return out
 }
 
-func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Origin, c *RemoveMessages) error {
+func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.RemoveMessages) error {
 	if c.Remove && c.ReplaceMessage != nil {
 		return chat.Refuse(chat.CodeInvalid, "messages are either removed or replaced by a text, not both")
 	}
@@ -207,7 +207,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	return x.run(w, r, sel, func() error { return x.answer(w) })
 }
 
-func (a *API) clearRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, c *ClearRoom) error {
+func (a *API) clearRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.ClearRoom) error {
 	if c.EndDate == nil || *c.EndDate == "" {
 		return chat.Refuse(chat.CodeInvalid, "end_date is required")
 	}

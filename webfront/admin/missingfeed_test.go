@@ -5,15 +5,16 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func TestFeedListHasAFeedThatLeftTheConfiguration(t *testing.T) {
 	f := newFixture(t)
 	f.pool.Must(t, chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), &chat.ClaimFeed{Feed: "gone"})
-	got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", "")
+	got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", "")
 	if len(got) != 1 || got[0].State != "failing" || !strings.Contains(got[0].LastError, "parley feed rm gone") {
 		t.Errorf("the feeds are %+v", got)
 	}
@@ -21,16 +22,16 @@ func TestFeedListHasAFeedThatLeftTheConfiguration(t *testing.T) {
 
 func TestFeedThatIsSetDuringTheListIsNotMissing(t *testing.T) {
 	var f *fixture
-	f = newFixture(t, func(o *admin.Options) {
-		o.FeedOps.Remote = func(context.Context, admin.Member) ([]admin.FeedStatus, error) {
+	f = newFixture(t, func(o *core.Options) {
+		o.FeedOps.Remote = func(context.Context, adminapi.Member) ([]adminapi.FeedStatus, error) {
 			set := &chat.SetFeed{Feed: "new", Info: event.FeedInfo{Adapter: "jsonl"}}
 			f.pool.Must(t, chat.Origin{By: "admin:ann", Trusted: true}, set)
 			return nil, nil
 		}
 	})
-	f.pool.Nodes = []admin.Member{{ID: "n2", HTTPS: "x:1"}}
-	f.pool.FeedList = []admin.FeedStatus{{Feed: "old", Owner: "n2"}}
-	got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", "")
+	f.pool.Nodes = []adminapi.Member{{ID: "n2", HTTPS: "x:1"}}
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "old", Owner: "n2"}}
+	got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", "")
 	if _, isSet := f.pool.State().Feed("new"); !isSet || len(got) != 1 {
 		t.Errorf("the new feed is set: %t; the feeds are %+v", isSet, got)
 	}

@@ -8,7 +8,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) nameRoutes() []core.Route {

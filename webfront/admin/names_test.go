@@ -9,7 +9,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // Names of administrators, feeds and holds are found without regard to capital letters, and authors by their display names too.
@@ -17,15 +16,15 @@ func TestNames(t *testing.T) {
 	f := newFixture(t)
 	f.talk()
 	f.issue("Ann", "auditor")
-	if a := want[admin.Admin](f, 200, "GET", "/admins/ADMIN:ann", ""); a.Admin != "admin:Ann" {
+	if a := want[adminapi.Admin](f, 200, "GET", "/admins/ADMIN:ann", ""); a.Admin != "admin:Ann" {
 		t.Errorf("%+v", a)
 	}
 	f.issue("ann", "operator") // is the same
-	if all := want[[]admin.Token](f, 200, "GET", "/admin-tokens?admin=ANN", ""); len(all) != 2 {
+	if all := want[[]adminapi.Token](f, 200, "GET", "/admin-tokens?admin=ANN", ""); len(all) != 2 {
 		t.Errorf("%+v", all)
 	}
-	want[admin.Feed](f, 200, "PUT", "/feeds/Arc", `{"adapter":"jsonl"}`)
-	if x := want[admin.Feed](f, 200, "POST", "/feeds/arc/pause", `{}`); x.Feed != "Arc" {
+	want[adminapi.Feed](f, 200, "PUT", "/feeds/Arc", `{"adapter":"jsonl"}`)
+	if x := want[adminapi.Feed](f, 200, "POST", "/feeds/arc/pause", `{}`); x.Feed != "Arc" {
 		t.Errorf("%+v", x)
 	}
 	for user, name := range map[string]string{"zoe": "Zoe Zimmer", "ann1": "Ann Lee", "ann2": "Ann Lee"} {

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // followsWithin is how soon a request for a token must come after a change of roles to belong to the same script.
@@ -25,13 +26,13 @@ func warnOfAccount(w http.ResponseWriter, name string, p event.Principal) {
 	const warning = "%+q means the chat account %+q here, whose user gets its roles in the console; " +
 		"for an administrator without an account, such as a script, write %+q"
 	name = strings.TrimSpace(name)
-	w.Header().Add(WarningHeader, fmt.Sprintf(warning, name, p.Address(), "admin:"+name))
+	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, name, p.Address(), "admin:"+name))
 }
 
 // completeTokenRoles handles a token without roles for a bare NAME, where only the chat account NAME has roles. Such a
 // token is for admin:NAME, and never acts as the account. It gets the roles that the caller has just given to the
 // account, because a script of release 0.3 meant them for admin:NAME. Without such roles, the request is refused.
-func (a *API) completeTokenRoles(w http.ResponseWriter, r *http.Request, c *TokenChange) error {
+func (a *API) completeTokenRoles(w http.ResponseWriter, r *http.Request, c *adminapi.TokenChange) error {
 	if c.Admin == nil || len(c.Roles) > 0 {
 		return nil
 	}
@@ -57,7 +58,7 @@ func (a *API) completeTokenRoles(w http.ResponseWriter, r *http.Request, c *Toke
 	list := strings.Join(c.Roles, ",")
 	const warning = "the token is for %+q, with the roles that you have just given to the chat account %+q: %s; " +
 		"if the account should not have them, run `parley admin set %+[2]q --roles-remove %[3]s`"
-	w.Header().Add(WarningHeader, fmt.Sprintf(warning, owner, account.Address(), list))
+	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, owner, account.Address(), list))
 	return nil
 }
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 const (
@@ -32,19 +32,19 @@ func TestChoiceOfAnAccountWarns(t *testing.T) {
 func TestTokenAfterARoleForANamesake(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["administrator"]}}`)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["administrator"]}}`)
 	f.pool.Advance(time.Hour)
 	colleague := as(f.issue("otto", "administrator"))
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["operator"]}}`, colleague...)
-	want[admin.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["operator"]}}`, colleague...)
+	want[adminapi.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
 
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
 	issued := f.do("POST", "/admin-tokens", tokenForAlice)
-	if got := issued.Header().Get(admin.WarningHeader); !strings.Contains(got, "--roles-remove auditor`") {
+	if got := issued.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "--roles-remove auditor`") {
 		t.Errorf("the warnings are %q", got)
 	}
-	script := want[admin.Admin](f, 200, "GET", "/admins/admin:alice", "")
-	account := want[admin.Admin](f, 200, "GET", "/admins/alice@contoso.test", "")
+	script := want[adminapi.Admin](f, 200, "GET", "/admins/admin:alice", "")
+	account := want[adminapi.Admin](f, 200, "GET", "/admins/alice@contoso.test", "")
 	if fmt.Sprint(script.Roles) != "[auditor]" || script.Tokens != 1 || len(account.Roles) != 3 || account.Tokens != 0 {
 		t.Errorf("the script is %+v, and the account is %+v", script, account)
 	}
@@ -53,16 +53,16 @@ func TestTokenAfterARoleForANamesake(t *testing.T) {
 func TestBareNameMeansTheAccount(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[admin.Admin](f, 200, "PATCH", "/admins/admin:bob", giveAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:bob", giveAuditor)
 	for name, who := range map[string]event.Principal{
 		"alice":      event.UserPrincipal("alice@contoso.test"),
 		"bob":        "admin:bob", // it exists, so scripts mean it
 		"monitoring": "admin:monitoring",
 	} {
-		for _, got := range []admin.Admin{
-			want[admin.Admin](f, 200, "PATCH", "/admins/"+name, giveAuditor),
-			want[admin.Admin](f, 200, "GET", "/admins/"+name, ""),
-			want[admin.Admin](f, 200, "PATCH", "/admins/"+name, takeAuditor),
+		for _, got := range []adminapi.Admin{
+			want[adminapi.Admin](f, 200, "PATCH", "/admins/"+name, giveAuditor),
+			want[adminapi.Admin](f, 200, "GET", "/admins/"+name, ""),
+			want[adminapi.Admin](f, 200, "PATCH", "/admins/"+name, takeAuditor),
 		} {
 			if got.Admin != who {
 				t.Errorf("%s means %s, want %s", name, got.Admin, who)
@@ -74,9 +74,9 @@ func TestBareNameMeansTheAccount(t *testing.T) {
 func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
 	f.pool.Advance(time.Hour)
-	refusal := want[admin.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
+	refusal := want[adminapi.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
 	for _, command := range []string{"parley admin set admin:alice --roles-add", "parley admin token new admin:alice"} {
 		if !strings.Contains(refusal.Detail, command) {
 			t.Errorf("%q is not in %q", command, refusal.Detail)
@@ -91,7 +91,7 @@ func TestTokenForABareName(t *testing.T) {
 		{"bob", `[]`, "admin:bob"},
 	} {
 		body := fmt.Sprintf(`{"admin":%q,"roles":%s,"sha256":"%064d"}`, c.name, c.roles, i)
-		if got := want[admin.Token](f, 201, "POST", "/admin-tokens", body); got.Admin != c.want {
+		if got := want[adminapi.Token](f, 201, "POST", "/admin-tokens", body); got.Admin != c.want {
 			t.Errorf("%s with roles %s: the token is for %s, want %s", c.name, c.roles, got.Admin, c.want)
 		}
 	}
@@ -101,24 +101,24 @@ func TestTokenForABareName(t *testing.T) {
 func TestRoleOfANamesake(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[admin.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"admin:alice","sha256":"%064d"}`, 1))
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
-	p := want[admin.Problem](f, 404, "PATCH", "/admins/alice", takeAuditor)
+	want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"admin:alice","sha256":"%064d"}`, 1))
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
+	p := want[adminapi.Problem](f, 404, "PATCH", "/admins/alice", takeAuditor)
 	if !strings.HasSuffix(p.Detail, "alice@contoso.test") {
 		t.Error(p.Detail)
 	}
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", takeAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", takeAuditor)
 }
 
 // If both have roles, "alice" means admin:alice, and the answer says that the account keeps its roles.
 func TestChangeOfANamesakeWarns(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
 	for name, wantWarning := range map[string]bool{"alice": true, "admin:alice": false} {
-		want[admin.Admin](f, 200, "PATCH", "/admins/admin:alice", giveAuditor)
+		want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:alice", giveAuditor)
 		w := f.do("PATCH", "/admins/"+name, takeAuditor)
-		warnings := strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+		warnings := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 		if w.Code != 200 || strings.Contains(warnings, "keeps its roles") != wantWarning {
 			t.Errorf("%s: status %d, warnings %q", name, w.Code, warnings)
 		}

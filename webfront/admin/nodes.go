@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
 	"parley/internal/export/handover"
 	"parley/internal/front/access/lockout"
@@ -20,7 +21,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // digestWithin is how long a node waits to reach an offset.
@@ -79,7 +80,7 @@ func clientOf(config func(node string) *tls.Config, id event.NodeID) *http.Clien
 }
 
 // Status implements Options.Remote.
-func (n *Nodes) Status(ctx context.Context, m Member, at event.Offset) (st NodeStatus, err error) {
+func (n *Nodes) Status(ctx context.Context, m adminapi.Member, at event.Offset) (st adminapi.NodeStatus, err error) {
 	q := url.Values{}
 	if at > 0 {
 		q.Set("applied", strconv.FormatUint(uint64(at), 10))
@@ -88,22 +89,22 @@ func (n *Nodes) Status(ctx context.Context, m Member, at event.Offset) (st NodeS
 }
 
 // Digest asks a node for its digest at an offset.
-func (n *Nodes) Digest(ctx context.Context, m Member, at event.Offset) (d Digest, err error) {
+func (n *Nodes) Digest(ctx context.Context, m adminapi.Member, at event.Offset) (d adminapi.Digest, err error) {
 	return d, n.ask(ctx, m, "/node/digest", url.Values{"at": {strconv.FormatUint(uint64(at), 10)}}, &d)
 }
 
 // Machine asks a node about its machine.
-func (n *Nodes) Machine(ctx context.Context, m Member) (out Machine, err error) {
+func (n *Nodes) Machine(ctx context.Context, m adminapi.Member) (out adminapi.Machine, err error) {
 	return out, n.ask(ctx, m, "/node/machine", nil, &out)
 }
 
 // Guesses asks a node for the wrong passwords that it has counted.
-func (n *Nodes) Guesses(ctx context.Context, m Member) (all []passwords.Guess, err error) {
+func (n *Nodes) Guesses(ctx context.Context, m adminapi.Member) (all []passwords.Guess, err error) {
 	return all, n.ask(ctx, m, "/node/guesses", nil, &all)
 }
 
 // Attempts asks a node for the passwords that it has sent to Active Directory for an account.
-func (n *Nodes) Attempts(ctx context.Context, m Member, user event.UserID) (lockout.History, error) {
+func (n *Nodes) Attempts(ctx context.Context, m adminapi.Member, user event.UserID) (lockout.History, error) {
 	var history lockout.History
 	err := n.ask(ctx, m, "/node/attempts", url.Values{"id": {string(user)}}, &history)
 	var refused *statusError
@@ -121,13 +122,13 @@ func (a *API) getGuesses(w http.ResponseWriter, _ *http.Request) error {
 	return answer.JSON(w, http.StatusOK, a.Guard.Recent(time.Now()))
 }
 
-func (n *Nodes) ask(ctx context.Context, m Member, path string, q url.Values, out any) error {
+func (n *Nodes) ask(ctx context.Context, m adminapi.Member, path string, q url.Values, out any) error {
 	return n.askUpTo(ctx, m, path, q, 1<<16, out)
 }
 
 // askUpTo is ask for an answer of at most some bytes.
-func (n *Nodes) askUpTo(ctx context.Context, m Member, path string, q url.Values, bytes int64, out any) error {
-	u := url.URL{Scheme: "https", Host: m.HTTPS, Path: Prefix + path, RawQuery: q.Encode()}
+func (n *Nodes) askUpTo(ctx context.Context, m adminapi.Member, path string, q url.Values, bytes int64, out any) error {
+	u := url.URL{Scheme: "https", Host: m.HTTPS, Path: adminapi.Prefix + path, RawQuery: q.Encode()}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
 		return err
@@ -153,21 +154,21 @@ type statusError struct {
 func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", e.node, e.status) }
 
 // FeedHoldings asks a node which deliveries of a feed it has in its directories.
-func (n *Nodes) FeedHoldings(ctx context.Context, m Member, feed string) (out archivewatch.Holdings, err error) {
+func (n *Nodes) FeedHoldings(ctx context.Context, m adminapi.Member, feed string) (out archivewatch.Holdings, err error) {
 	err = n.askUpTo(ctx, m, "/node/feeds/"+feed+"/files", nil, 16<<20, &out)
 	return out, err
 }
 
 // Download asks a node for one of its downloads.
-func (n *Nodes) Download(ctx context.Context, m Member, id string) (out handover.DownloadStatus, err error) {
+func (n *Nodes) Download(ctx context.Context, m adminapi.Member, id string) (out handover.DownloadStatus, err error) {
 	err = n.askUpTo(ctx, m, "/downloads/"+id, nil, 16<<20, &out)
 	return out, err
 }
 
 // PeerFeeds returns a function for FeedOps.Remote. client is as for Peers.
-func PeerFeeds(client func(node string) *tls.Config) func(context.Context, Member) ([]FeedStatus, error) {
+func PeerFeeds(client func(node string) *tls.Config) func(context.Context, adminapi.Member) ([]adminapi.FeedStatus, error) {
 	nodes := NewNodes(client)
-	return func(ctx context.Context, m Member) (out []FeedStatus, err error) {
+	return func(ctx context.Context, m adminapi.Member) (out []adminapi.FeedStatus, err error) {
 		return out, nodes.askUpTo(ctx, m, "/node/feeds", nil, 1<<20, &out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/webfront/admin"
 )
 
@@ -25,7 +26,7 @@ func TestRenewedAuthority(t *testing.T) {
 	pool := x509.NewCertPool()
 	config := func(string) *tls.Config { return &tls.Config{RootCAs: pool, ServerName: "example.com"} }
 	nodes, feeds := admin.NewNodes(config), admin.PeerFeeds(config)
-	m := admin.Member{ID: "n2", HTTPS: srv.Listener.Addr().String()}
+	m := adminapi.Member{ID: "n2", HTTPS: srv.Listener.Addr().String()}
 	ask := func() (status, list error) {
 		_, status = nodes.Status(t.Context(), m, 0)
 		_, list = feeds(t.Context(), m)

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // Each type of object can be created, found, changed and removed. Repeated changes take effect once, changes with an
@@ -37,12 +37,12 @@ func TestEveryObject(t *testing.T) {
 			f := newFixture(t)
 			want[objects.Category](f, 201, "POST", "/categories", `{"name":"General"}`)
 			before := f.head()
-			want[admin.WhatIf](f, 200, "POST", o.path+"?what_if=true", o.create)
+			want[adminapi.WhatIf](f, 200, "POST", o.path+"?what_if=true", o.create)
 			if f.head() != before {
 				t.Fatal("asking what if wrote something")
 			}
-			made := want[map[string]any](f, 201, "POST", o.path, o.create, admin.KeyHeader, "make")
-			again := want[map[string]any](f, 201, "POST", o.path, o.create, admin.KeyHeader, "make")
+			made := want[map[string]any](f, 201, "POST", o.path, o.create, adminapi.KeyHeader, "make")
+			again := want[map[string]any](f, 201, "POST", o.path, o.create, adminapi.KeyHeader, "make")
 			if f.head() != before+1 || fmt.Sprint(made) != fmt.Sprint(again) {
 				t.Fatalf("made twice: %v, then %v", made, again)
 			}
@@ -67,10 +67,10 @@ func TestEveryObject(t *testing.T) {
 			if o.change != "" {
 				at = f.changeTwice(t, o.path, at, o.change, o.changed, fmt.Sprint(made[o.key]))
 			}
-			want[admin.WhatIf](f, 200, "DELETE", at+"?what_if=true", "")
-			one := want[admin.Removed](f, 200, "DELETE", at, "", admin.KeyHeader, "remove")
+			want[adminapi.WhatIf](f, 200, "DELETE", at+"?what_if=true", "")
+			one := want[adminapi.Removed](f, 200, "DELETE", at, "", adminapi.KeyHeader, "remove")
 			head := f.head()
-			two := want[admin.Removed](f, 200, "DELETE", at, "", admin.KeyHeader, "remove")
+			two := want[adminapi.Removed](f, 200, "DELETE", at, "", adminapi.KeyHeader, "remove")
 			last := head
 			if f.last().Kind() == event.KindTextsErased { // the description of a room
 				last--
@@ -98,7 +98,7 @@ func (f *fixture) changeTwice(t *testing.T, path, at, change, changed, id string
 	current, _ := json.Marshal(body)
 	head := f.head()
 	for range 2 {
-		w := f.do("PATCH", at, string(current), admin.KeyHeader, "change")
+		w := f.do("PATCH", at, string(current), adminapi.KeyHeader, "change")
 		if w.Code != 200 || !strings.Contains(w.Body.String(), changed) || f.head() != head+1 {
 			t.Errorf("PATCH %s: %d %s, log at %d", at, w.Code, w.Body, f.head())
 		}
@@ -245,19 +245,19 @@ func TestScopes(t *testing.T) {
 	if cs := want[[]objects.Configuration](f, 200, "GET", "/configurations?filter=pool:*", ""); len(cs) != 1 {
 		t.Errorf("filtered: %+v", cs)
 	}
-	want[admin.Removed](f, 200, "DELETE", "/configurations/global", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/configurations/global", "")
 	if c := want[objects.Configuration](f, 200, "GET", "/configurations/global", ""); c.MaxFileSizeKB != 20000 || c.Effective {
 		t.Errorf("reset: %+v", c)
 	}
-	want[admin.PoolInfo](f, 200, "PATCH", "/pool", `{"site":"Ulm"}`)
-	want[admin.Removed](f, 200, "DELETE", "/configurations/pool:contoso.test", "")
+	want[adminapi.PoolInfo](f, 200, "PATCH", "/pool", `{"site":"Ulm"}`)
+	want[adminapi.Removed](f, 200, "DELETE", "/configurations/pool:contoso.test", "")
 	if c := want[objects.Configuration](f, 201, "POST", "/configurations", `{"identity":"site:ulm"}`); !c.Effective {
 		t.Errorf("of the site: %+v", c)
 	}
 
 	// A policy that is granted to a user.
 	want[objects.Policy](f, 201, "POST", "/policies", `{"identity":"sales","enable_persistent_chat":false}`)
-	g := want[admin.Granted](f, 200, "POST", "/policies/grant", `{"users":["alice","bob"],"policy":"sales"}`)
+	g := want[adminapi.Granted](f, 200, "POST", "/policies/grant", `{"users":["alice","bob"],"policy":"sales"}`)
 	if len(g.Users) != 2 || g.Policy != "user:sales" {
 		t.Errorf("%+v", g)
 	}
@@ -272,8 +272,8 @@ func TestScopes(t *testing.T) {
 	if len(p.Rows) != 2 || p.Rows[0].Line != 2 {
 		t.Errorf("all of them or none: %+v", p)
 	}
-	want[admin.Granted](f, 200, "POST", "/policies/grant", `{"users":["alice"],"policy":null}`)
-	want[admin.Removed](f, 200, "DELETE", "/policies/sales?force=true", "")
+	want[adminapi.Granted](f, 200, "POST", "/policies/grant", `{"users":["alice"],"policy":null}`)
+	want[adminapi.Removed](f, 200, "DELETE", "/policies/sales?force=true", "")
 	if u := want[objects.User](f, 200, "GET", "/users/bob", ""); u.Policy != "" || !u.MayChat {
 		t.Errorf("%+v", u)
 	}
@@ -282,18 +282,18 @@ func TestScopes(t *testing.T) {
 func TestActiveServers(t *testing.T) {
 	f := newFixture(t)
 	for _, n := range []event.NodeID{"n2", "n3"} {
-		f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: n, State: admin.StateVoter})
+		f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: n, State: adminapi.StateVoter})
 		f.pool.Must(t, chat.Origin{By: event.NodePrincipal(n), Node: n, Trusted: true}, &chat.StartNode{Version: "test"})
 	}
-	if a := want[admin.ActiveServers](f, 200, "GET", "/active-servers", ""); len(a.ActiveServers) != 3 || len(a.IdleServers) != 0 {
+	if a := want[adminapi.ActiveServers](f, 200, "GET", "/active-servers", ""); len(a.ActiveServers) != 3 || len(a.IdleServers) != 0 {
 		t.Errorf("%+v", a)
 	}
 	f.refused(409, chat.CodeConflict, "PATCH", "/active-servers", `{"swap":true}`) // no node would accept connections
-	a := want[admin.ActiveServers](f, 200, "PATCH", "/active-servers", `{"active_servers":{"remove":["n2"]}}`)
+	a := want[adminapi.ActiveServers](f, 200, "PATCH", "/active-servers", `{"active_servers":{"remove":["n2"]}}`)
 	if fmt.Sprint(a) != "{[n1 n3] [n2]}" {
 		t.Errorf("%+v", a)
 	}
-	if a = want[admin.ActiveServers](f, 200, "PATCH", "/active-servers", `{"swap":true}`); fmt.Sprint(a) != "{[n2] [n1 n3]}" {
+	if a = want[adminapi.ActiveServers](f, 200, "PATCH", "/active-servers", `{"swap":true}`); fmt.Sprint(a) != "{[n2] [n1 n3]}" {
 		t.Errorf("%+v", a)
 	}
 	f.refused(404, chat.CodeNotFound, "PATCH", "/active-servers", `{"active_servers":{"add":["n9"]}}`)
@@ -305,7 +305,7 @@ func TestRemoveMessages(t *testing.T) {
 	room := f.talk()
 	texts := func(q string) (out []string) {
 		for _, l := range strings.Split(strings.TrimSpace(f.do("GET", "/rooms/Lobby/messages"+q, "").Body.String()), "\n") {
-			var m admin.Message
+			var m adminapi.Message
 			if l != "" && json.Unmarshal([]byte(l), &m) == nil {
 				out = append(out, m.Body)
 			}
@@ -321,26 +321,26 @@ func TestRemoveMessages(t *testing.T) {
 	if got := texts("?filter=DREI&case_sensitive=true"); got != nil {
 		t.Errorf("%q", got)
 	}
-	w := want[admin.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"filter":"drei","match_clause":"or"}`)
+	w := want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"filter":"drei","match_clause":"or"}`)
 	if len(w.Events) != 2 || strings.Count(string(w.Events[0]), `"message_id"`) != 2 || !strings.Contains(string(w.Events[1]), "texts_erased") {
 		t.Errorf("%s", w.Events)
 	}
 	if read, ok := f.last().Event.(*event.AdminRead); !ok || !strings.HasSuffix(read.Filter, "&filter=drei&match_clause=or") {
 		t.Errorf("a question for words is not recorded: %+v", f.last().Event)
 	}
-	r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["bob"]}`, admin.KeyHeader, "k")
+	r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["bob"]}`, adminapi.KeyHeader, "k")
 	if r.Messages != 1 || r.Offset != f.head() || r.Room != "Lobby" {
 		t.Errorf("%+v", r)
 	}
 	if got := texts("?user_uri=bob"); len(got) != 1 || got[0] != chat.DefaultReplacement {
 		t.Errorf("%q", got)
 	}
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"one","replace_message":"gone"}`)
-	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"drei","remove":true}`)
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"one","replace_message":"gone"}`)
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"drei","remove":true}`)
 	if got := texts(""); fmt.Sprint(got) != "[gone "+chat.DefaultReplacement+"]" {
 		t.Errorf("%q", got)
 	}
-	if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"nothing like it"}`); r.Messages != 0 || r.Offset != 0 {
+	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"nothing like it"}`); r.Messages != 0 || r.Offset != 0 {
 		t.Errorf("%+v", r)
 	}
 	for _, bad := range []string{`{"match_clause":"some"}`, `{"start_date":"yesterday"}`, `{"remove":true,"replace_message":"x"}`} {
@@ -349,10 +349,10 @@ func TestRemoveMessages(t *testing.T) {
 	f.refused(404, chat.CodeNotFound, "POST", "/rooms/Nowhere/messages/remove", `{}`)
 
 	f.refused(400, chat.CodeInvalid, "POST", "/rooms/Lobby/clear", `{}`)
-	if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", `{"end_date":"2001-01-01T00:00:00Z"}`); r.Messages != 0 {
+	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", `{"end_date":"2001-01-01T00:00:00Z"}`); r.Messages != 0 {
 		t.Errorf("%+v", r)
 	}
-	if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/"+string(room)+"/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
+	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/"+string(room)+"/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
 		t.Errorf("%+v", r)
 	}
 	if got := texts(""); got != nil {
@@ -393,12 +393,12 @@ func TestDirectoryImport(t *testing.T) {
 	b := `{"rows":[{"line":2,"kind":"user","address":"dave","enabled":true,"password":"x","member_of":["staff"]},
 		{"line":3,"kind":"group","name":"staff","members":["alice@contoso.test"]},{"line":4,"kind":"ou","name":"Ulm"},
 		{"line":5,"kind":"user","address":"alice@contoso.test","unit":"OU=Ulm"}]}`
-	d := want[admin.DirectoryImported](f, 200, "POST", "/directory/import?what_if=true", b)
+	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import?what_if=true", b)
 	if d.Rows != 4 || d.Changed == 0 || !d.WhatIf {
 		t.Errorf("%+v", d)
 	}
 	before := f.head()
-	if d = want[admin.DirectoryImported](f, 200, "POST", "/directory/import", b); f.head() == before || d.Offset != f.head() {
+	if d = want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", b); f.head() == before || d.Offset != f.head() {
 		t.Errorf("%+v", d)
 	}
 	g := want[objects.Group](f, 200, "GET", "/groups/staff", "")

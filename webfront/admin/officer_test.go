@@ -13,7 +13,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -26,31 +26,31 @@ func TestOwnTokenCannotProlongItself(t *testing.T) {
 		f := newFixture(t)
 		cora, other := as(f.issue("cora", role)), as(f.issue("olga", role))
 		f.issue("ann", "administrator")
-		want[admin.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
+		want[adminapi.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
 
 		f.refused(400, chat.CodeInvalid, "POST", "/self/tokens", ownToken("long", 24*60+1), cora...)
-		first := want[admin.Token](f, 201, "POST", "/self/tokens", ownToken("first", 60), cora...)
+		first := want[adminapi.Token](f, 201, "POST", "/self/tokens", ownToken("first", 60), cora...)
 		f.refused(403, chat.CodeForbidden, "POST", "/self/tokens", ownToken("second", 61), as("first")...)
-		second := want[admin.Token](f, 201, "POST", "/self/tokens", ownToken("second", 0), as("first")...)
+		second := want[adminapi.Token](f, 201, "POST", "/self/tokens", ownToken("second", 0), as("first")...)
 		if first.Expires == "" || second.Expires != first.Expires || second.Admin != "admin:cora" {
 			t.Errorf("%+v has issued %+v", first, second)
 		}
-		if own := want[[]admin.Token](f, 200, "GET", "/self/tokens", "", as("second")...); len(own) != 3 {
+		if own := want[[]adminapi.Token](f, 200, "GET", "/self/tokens", "", as("second")...); len(own) != 3 {
 			t.Errorf("her tokens are %+v", own)
 		}
 		path := "/self/tokens/" + string(first.Token)
 		f.refused(404, chat.CodeNotFound, "DELETE", path, "", other...)
-		want[admin.Removed](f, 200, "DELETE", path, "", cora...)
-		want[admin.Problem](f, 401, "GET", "/self", "", as("second")...)
+		want[adminapi.Removed](f, 200, "DELETE", path, "", cora...)
+		want[adminapi.Problem](f, 401, "GET", "/self", "", as("second")...)
 
 		for i := range 10 {
-			want[admin.Token](f, 201, "POST", "/self/tokens", ownToken(fmt.Sprint(i), 0), cora...)
+			want[adminapi.Token](f, 201, "POST", "/self/tokens", ownToken(fmt.Sprint(i), 0), cora...)
 		}
 		f.refused(413, chat.CodeTooLarge, "POST", "/self/tokens", ownToken("one more", 0), cora...)
 		f.pool.Advance(8 * time.Hour)
-		want[admin.Problem](f, 401, "GET", "/self", "", as("0")...)
-		want[admin.Token](f, 201, "POST", "/self/tokens", ownToken("next day", 0), cora...)
-		if own := want[[]admin.Token](f, 200, "GET", "/self/tokens", "", cora...); len(own) != 2 {
+		want[adminapi.Problem](f, 401, "GET", "/self", "", as("0")...)
+		want[adminapi.Token](f, 201, "POST", "/self/tokens", ownToken("next day", 0), cora...)
+		if own := want[[]adminapi.Token](f, 200, "GET", "/self/tokens", "", cora...); len(own) != 2 {
 			t.Errorf("expired tokens stay: %+v", own)
 		}
 	}
@@ -61,7 +61,7 @@ func TestReadRecordsItsCredential(t *testing.T) {
 	f.say("ann", "Elm")
 	given := as(f.issue("cora", "compliance-officer"))
 	issuer := f.last().By
-	derived := want[admin.Token](f.fixture, 201, "POST", "/self/tokens", ownToken("derived", 0), given...)
+	derived := want[adminapi.Token](f.fixture, 201, "POST", "/self/tokens", ownToken("derived", 0), given...)
 	f.must("GET", "/rooms/Elm/messages", "", as("derived")...)
 	via := fmt.Sprintf("token %s, issued by %s, from 192.0.2.1", derived.Token, issuer)
 
@@ -138,8 +138,8 @@ func TestOfficerSeesEveryRequestAndDeclinesAnErasure(t *testing.T) {
 	erasure := f.asks("DELETE", "/rooms/Elm?reason=old", "")
 	token := f.asks("POST", "/admin-tokens?reason=new", fmt.Sprintf(`{"admin":"ola","sha256":%q}`, hashOf("x")))
 
-	listed := want[[]admin.Approval](f.fixture, 200, "GET", "/approvals", "", cora...)
-	f.is("may decline", each(listed, func(a admin.Approval) string { return fmt.Sprint(a.MayDecline) }), "[true false]")
+	listed := want[[]adminapi.Approval](f.fixture, 200, "GET", "/approvals", "", cora...)
+	f.is("may decline", each(listed, func(a adminapi.Approval) string { return fmt.Sprint(a.MayDecline) }), "[true false]")
 	overview := want[adminapi.ComplianceOverview](f.fixture, 200, "GET", "/compliance-overview", "", cora...)
 	f.is("open requests", overview.OpenRequests, "2")
 	f.is("notified", slices.Contains(f.pool.State().ToBeTold(token.Approval), "sip:nick@contoso.test"), "true")
@@ -167,7 +167,7 @@ func TestReleasedCSVFilesKeepTheirColumns(t *testing.T) {
 
 func TestConsoleGetsTheColumnViaUnasked(t *testing.T) {
 	var f *fixture
-	f = newFixture(t, func(o *admin.Options) {
+	f = newFixture(t, func(o *core.Options) {
 		o.Visitor = func(*http.Request) (event.Principal, *chat.State, bool) {
 			return event.UserPrincipal("alice@contoso.test"), f.pool.State(), true
 		}

@@ -127,7 +127,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 	s := newSchemas()
 	content := s.Content
 	problem := map[string]any{"description": "refused or failed; 503 means try again",
-		"content": content("application/problem+json", admin.Problem{})}
+		"content": content("application/problem+json", adminapi.Problem{})}
 	paths := map[string]map[string]any{}
 	for _, r := range routes {
 		op := map[string]any{"summary": r.Summary, "operationId": openapi.OperationID(r.Method, r.Path),
@@ -205,7 +205,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 	return map[string]any{
 		"openapi":  "3.1.0",
 		"info":     map[string]any{"title": "parley admin API", "version": "1", "description": description},
-		"servers":  []any{map[string]any{"url": admin.Prefix}},
+		"servers":  []any{map[string]any{"url": adminapi.Prefix}},
 		"security": []any{map[string]any{"token": []any{}}},
 		"paths":    paths,
 		"components": map[string]any{
@@ -214,7 +214,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 				"botToken": map[string]any{"type": "http", "scheme": "bearer"},
 				"password": map[string]any{"type": "http", "scheme": "basic"},
 			},
-			"parameters": map[string]any{"IdempotencyKey": map[string]any{"name": admin.KeyHeader, "in": "header",
+			"parameters": map[string]any{"IdempotencyKey": map[string]any{"name": adminapi.KeyHeader, "in": "header",
 				"description": "identifies the request, at most 255 bytes: a request that is sent again with the same key takes effect only once; another request with that key is refused with 409", "schema": map[string]any{"type": "string", "maxLength": 255}}},
 			"responses": map[string]any{"Problem": problem},
 			"schemas":   s.All,

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
@@ -20,14 +20,14 @@ func filter(words string) string { return "?filter=" + url.QueryEscape(words) }
 // finds checks the texts that both routes of the compliance search answer a query with.
 func (f *fixture) finds(query string, texts ...string) {
 	f.t.Helper()
-	lines := streamed[admin.FoundMessage](f, "/messages"+query)
-	f.same(query, joined(lines, func(m admin.FoundMessage) string { return m.Text }), strings.Join(texts, "; "))
+	lines := streamed[adminapi.FoundMessage](f, "/messages"+query)
+	f.same(query, joined(lines, func(m adminapi.FoundMessage) string { return m.Text }), strings.Join(texts, "; "))
 	page := want[[]desk.SearchHit](f, 200, "GET", "/messages/page"+query+"&oldest_first=true", "")
 	f.same("page "+query, joined(page, func(h desk.SearchHit) string { return h.Text }), strings.Join(texts, "; "))
 }
 
 func (f *fixture) warningsOf(path string) string {
-	return strings.Join(f.do("GET", path, "").Header().Values(admin.WarningHeader), "\n")
+	return strings.Join(f.do("GET", path, "").Header().Values(adminapi.WarningHeader), "\n")
 }
 
 func TestSearchWithOperators(t *testing.T) {
@@ -115,7 +115,7 @@ func TestRecordsOfSearchesAgreeWithTheirHits(t *testing.T) {
 	held.say("alice", "a rose")
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"rooms":["Held"]}`)
 	search := func(words, more string) event.Offset {
-		streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)+more+"&purpose="+url.QueryEscape(words))
+		streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter(words)+more+"&purpose="+url.QueryEscape(words))
 		return p.head()
 	}
 	byUser := func(words string) event.Offset {

@@ -6,33 +6,34 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) overviewRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/findings", Right: roles.PoolRead, Summary: "What parley doctor finds, with what to do", Out: []Finding{}, Handle: a.getFindings},
-		{Method: "GET", Path: "/pulse", Right: roles.PoolRead, Out: []Minute{}, Handle: core.Show(a.minutes),
+		{Method: "GET", Path: "/findings", Right: roles.PoolRead, Summary: "What parley doctor finds, with what to do", Out: []adminapi.Finding{}, Handle: a.getFindings},
+		{Method: "GET", Path: "/pulse", Right: roles.PoolRead, Out: []adminapi.Minute{}, Handle: core.Show(a.minutes),
 			Summary: "Posts, waits and people of the last hour, by minute, since the node that answers has started"},
-		{Method: "GET", Path: "/upkeep", Right: roles.PoolRead, Summary: "The last backup and drill", Out: Upkeep{}, Handle: a.getUpkeep},
+		{Method: "GET", Path: "/upkeep", Right: roles.PoolRead, Summary: "The last backup and drill", Out: adminapi.Upkeep{}, Handle: a.getUpkeep},
 	}
 }
 
 func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	if a.Examine == nil {
-		return answer.JSON(w, http.StatusOK, []Finding{})
+		return answer.JSON(w, http.StatusOK, []adminapi.Finding{})
 	}
-	var nodes []NodeStatus
-	var feeds []FeedStatus
+	var nodes []adminapi.NodeStatus
+	var feeds []adminapi.FeedStatus
 	var wg panics.WaitGroup
 	wg.Go(func() { nodes = a.statuses(r.Context()) })
-	wg.Go(func() { feeds = append([]FeedStatus{}, a.core.FeedList(r.Context())...) })
+	wg.Go(func() { feeds = append([]adminapi.FeedStatus{}, a.core.FeedList(r.Context())...) })
 	machines := a.machines(r.Context())
 	wg.Wait()
 	found := a.Examine(nodes, machines, feeds)
@@ -43,15 +44,15 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	}
 	if core.CallerOf(r).May(roles.WallRead) == nil {
 		for _, x := range walls.Findings(walls.List(a.Pool.State(), walls.Few)) {
-			found = append(found, Finding{Check: "walls", OK: x.OK, Text: x.Text})
+			found = append(found, adminapi.Finding{Check: "walls", OK: x.OK, Text: x.Text})
 		}
 	}
 	return answer.JSON(w, http.StatusOK, found)
 }
 
-func (a *API) minutes() []Minute {
+func (a *API) minutes() []adminapi.Minute {
 	if a.Minutes == nil {
-		return []Minute{}
+		return []adminapi.Minute{}
 	}
 	return a.Minutes()
 }
@@ -61,7 +62,7 @@ const upkeepWithin = 90 * 24 * time.Hour
 // upkeep remembers what was found in the log, so that each request reads only what is new.
 type upkeep struct {
 	mu    panics.Mutex
-	found Upkeep
+	found adminapi.Upkeep
 	upTo  event.Offset
 }
 
@@ -73,13 +74,13 @@ func (a *API) getUpkeep(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, found)
 }
 
-func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
+func (a *API) lastUpkeep(ctx context.Context) (adminapi.Upkeep, error) {
 	u := &a.upkeep
 	u.mu.LockLong()
 	defer u.mu.Unlock()
 	before, err := a.Log.At(a.Now() - event.Time(upkeepWithin))
 	if err != nil {
-		return Upkeep{}, err
+		return adminapi.Upkeep{}, err
 	}
 	first, last := max(before, u.upTo)+1, a.Pool.State().Offset()
 	events := auditindex.Range(first, last)

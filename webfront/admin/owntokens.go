@@ -14,32 +14,32 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) ownTokenRoutes() []core.Route {
 	const path = "/self/tokens"
 	return []core.Route{
-		{Method: "GET", Path: path, Right: roles.OwnToken, Out: []Token{}, Handle: a.listOwnTokens,
+		{Method: "GET", Path: path, Right: roles.OwnToken, Out: []adminapi.Token{}, Handle: a.listOwnTokens,
 			Summary: "The tokens that act as the caller, whoever has issued them"},
-		{Method: "POST", Path: path, Right: roles.OwnToken, In: adminapi.OwnToken{}, Out: Token{},
+		{Method: "POST", Path: path, Right: roles.OwnToken, In: adminapi.OwnToken{}, Out: adminapi.Token{},
 			Status: http.StatusCreated, Params: []core.Param{core.WhatIf},
 			Handle:  core.WithBody(a.core, a.issueOwnToken),
 			Summary: "Issue a short-lived token to the caller; it ends no later than the token of the request"},
-		{Method: "DELETE", Path: path + "/{token}", Right: roles.OwnToken, Out: Removed{},
+		{Method: "DELETE", Path: path + "/{token}", Right: roles.OwnToken, Out: adminapi.Removed{},
 			Params: []core.Param{core.WhatIf}, Handle: a.revokeOwnToken,
 			Summary: "Revoke a token of the caller, and those that were issued with it"},
 	}
 }
 
 func (a *API) listOwnTokens(w http.ResponseWriter, r *http.Request) error {
-	s, show, own := a.Pool.State(), a.tokens().Show, []Token{}
+	s, show, own := a.Pool.State(), a.tokens().Show, []adminapi.Token{}
 	for t := range s.AdminTokens() {
 		if t.Admin == core.CallerOf(r).Who {
 			own = append(own, show(objects.View{State: s}, t))
 		}
 	}
-	slices.SortFunc(own, func(x, y Token) int { return cmp.Compare(x.Revision, y.Revision) })
+	slices.SortFunc(own, func(x, y adminapi.Token) int { return cmp.Compare(x.Revision, y.Revision) })
 	return answer.JSON(w, http.StatusOK, own)
 }
 
@@ -79,6 +79,6 @@ func (a *API) revokeOwnToken(w http.ResponseWriter, r *http.Request) error {
 	}
 	id := objects.Lower(r.PathValue("token"))
 	return a.core.Submit(w, r, o, &chatcmd.RevokeOwnToken{Token: event.TokenID(id)}, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, Removed{Removed: id, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: id, Offset: out.Offset})
 	})
 }

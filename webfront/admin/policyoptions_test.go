@@ -10,7 +10,6 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -37,7 +36,7 @@ func TestDoubtfulTermsAreNamed(t *testing.T) {
 	p := newPlace(t, true)
 	w := p.do("PUT", promises, `{"action":"flag","terms":["fine","","prämie OR b","\\d{3}",
 		"a|1","a|2","a|3","a|4","a|5","a|6","a|7","a|8"]}`)
-	got := strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+	got := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 	for _, part := range []string{
 		`line 3, "pr\u00e4mie OR b", looks like a query`, `line 4, "\d{3}", looks like a pattern`, "line 11, 12",
 	} {
@@ -55,7 +54,7 @@ func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {
 		on, off := `{"`+option+`":true}`, `{"`+option+`":false}`
 		p.setContentPolicy(blockSecrets)
 		request := p.asks("PUT", promises+"?reason=asked", on)
-		want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+		want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 		p.setContentPolicy(off)
 
 		want[adminapi.ContentPolicy](p.fixture, 200, "PUT", "/content-policies/Queries",

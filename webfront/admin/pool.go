@@ -24,7 +24,7 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/projections/history"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 //go:embed openapi.yaml
@@ -33,13 +33,13 @@ var openAPI []byte
 func (a *API) poolRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/openapi.yaml", Right: core.AnyAdmin, Early: true, Summary: "This description", Handle: a.getOpenAPI},
-		{Method: "GET", Path: "/self", Right: core.AnyAdmin, Summary: "The caller and the allowed actions", Out: Self{}, Handle: a.getSelf},
+		{Method: "GET", Path: "/self", Right: core.AnyAdmin, Summary: "The caller and the allowed actions", Out: adminapi.Self{}, Handle: a.getSelf},
 		{Method: "GET", Path: "/node", Right: roles.PoolRead, Early: true, Nodes: true, PerNode: true,
-			Out: NodeStatus{}, Handle: a.getNode,
+			Out: adminapi.NodeStatus{}, Handle: a.getNode,
 			Summary: "Status of the node that answers; other nodes may use it with their certificate",
 			Params:  []core.Param{{Name: "applied", Kind: "integer", Doc: "answer when the node has applied the event at this offset, or after 10 s"}}},
 		{Method: "GET", Path: "/node/digest", Right: roles.PoolRead, Early: true, Nodes: true, PerNode: true,
-			Out: Digest{}, Handle: a.getDigest,
+			Out: adminapi.Digest{}, Handle: a.getDigest,
 			Summary: "Chain value and hash of the state at an offset, on the node that answers; they are equal on all nodes",
 			Params:  []core.Param{{Name: "at", Kind: "integer", Doc: "offset; the answer waits up to 5 s for it. If the state is already beyond it, or does not reach it, the answer has no state; in the second case it has an earlier offset"}}},
 		{Method: "GET", Path: "/node/guesses", Right: roles.PoolRead, Early: true, Nodes: true, Out: []passwords.Guess{}, Handle: a.getGuesses,
@@ -48,43 +48,43 @@ func (a *API) poolRoutes() []core.Route {
 			Out: lockout.History{}, Handle: a.getAttempts,
 			Summary: "Wrong passwords of an account that this node has sent to Active Directory, to avoid a lockout",
 			Params:  []core.Param{{Name: "id", Kind: "string", Doc: "id of the account"}}},
-		{Method: "GET", Path: "/node/machine", Right: roles.PoolRead, Nodes: true, Out: Machine{}, Handle: a.getMachine,
+		{Method: "GET", Path: "/node/machine", Right: roles.PoolRead, Nodes: true, Out: adminapi.Machine{}, Handle: a.getMachine,
 			Summary: "Clock, disk, certificate and unusual settings of the node that answers"},
-		{Method: "GET", Path: "/machines", Right: roles.PoolRead, Out: []Machine{}, Handle: a.listMachines, Summary: "The same of all nodes; one that does not answer within 5 s has an error"},
+		{Method: "GET", Path: "/machines", Right: roles.PoolRead, Out: []adminapi.Machine{}, Handle: a.listMachines, Summary: "The same of all nodes; one that does not answer within 5 s has an error"},
 		{Method: "GET", Path: "/jobs", Right: roles.PoolRead, Out: []adminapi.JobStatus{}, Handle: a.listJobs,
 			Summary: "Background jobs with their last success and error; failing ones come first",
 			Params:  []core.Param{{Name: "all_nodes", Kind: "boolean", Doc: "list each job for every node"}}},
-		{Method: "GET", Path: "/pool", Right: roles.PoolRead, Summary: "Domain, address, site and leader of the pool", Out: PoolInfo{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.poolInfo)},
-		{Method: "PATCH", Path: "/pool", Right: roles.PoolChange, Summary: "Set the site of the pool", In: PoolChange{},
-			Out: PoolInfo{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setPool)},
-		{Method: "GET", Path: "/status", Right: roles.PoolRead, Early: true, Summary: "Status of all nodes; one that does not answer within 2 s is down", Out: []NodeStatus{}, Handle: a.getStatus},
-		{Method: "GET", Path: "/active-servers", Right: roles.PoolRead, Summary: "Nodes that accept new connections", Out: ActiveServers{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.activeServers)},
-		{Method: "PATCH", Path: "/active-servers", Right: roles.PoolChange, In: ActiveServersChange{},
-			Out: ActiveServers{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setActive),
+		{Method: "GET", Path: "/pool", Right: roles.PoolRead, Summary: "Domain, address, site and leader of the pool", Out: adminapi.PoolInfo{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.poolInfo)},
+		{Method: "PATCH", Path: "/pool", Right: roles.PoolChange, Summary: "Set the site of the pool", In: adminapi.PoolChange{},
+			Out: adminapi.PoolInfo{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setPool)},
+		{Method: "GET", Path: "/status", Right: roles.PoolRead, Early: true, Summary: "Status of all nodes; one that does not answer within 2 s is down", Out: []adminapi.NodeStatus{}, Handle: a.getStatus},
+		{Method: "GET", Path: "/active-servers", Right: roles.PoolRead, Summary: "Nodes that accept new connections", Out: adminapi.ActiveServers{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.activeServers)},
+		{Method: "PATCH", Path: "/active-servers", Right: roles.PoolChange, In: adminapi.ActiveServersChange{},
+			Out: adminapi.ActiveServers{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setActive),
 			Summary: "Set the nodes that accept new connections; the others keep those they have"},
-		{Method: "POST", Path: "/members", Right: roles.PoolChange, Only: core.TheLeader, In: AddMember{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.addMember,
+		{Method: "POST", Path: "/members", Right: roles.PoolChange, Only: core.TheLeader, In: adminapi.AddMember{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.addMember,
 			Summary: "Add a node as a standby or as a voter; a voter gets its vote after it has caught up"},
-		{Method: "DELETE", Path: "/members/{member}", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.removeMember, Summary: "Remove a node"},
-		{Method: "POST", Path: "/members/{member}/promote", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("promote", Pool.Promote),
+		{Method: "DELETE", Path: "/members/{member}", Right: roles.PoolChange, Only: core.TheLeader, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.removeMember, Summary: "Remove a node"},
+		{Method: "POST", Path: "/members/{member}/promote", Right: roles.PoolChange, Only: core.TheLeader, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("promote", core.Pool.Promote),
 			Summary: "Make a standby a voter; waits until it has caught up"},
-		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("demote", Pool.Demote),
+		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("demote", core.Pool.Demote),
 			Summary: "Make a voter a standby; refused if the other voters need it"},
-		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
+		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
 			Summary: "Make a node hand its clients and the leadership over to the others; " +
 				"the answer comes when it has none left. " +
 				"Refused if no other node can take the clients or the leadership; what_if checks that too"},
-		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
+		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
 			Summary: "Make a drained node accept clients again"},
-		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: Shed{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,
+		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: adminapi.Shed{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,
 			Summary: "Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do"},
-		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
+		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
 			Summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
-		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: Transfer{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
+		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: adminapi.Transfer{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
 		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, PerNode: true,
-			Summary: "Projections on the node that answers", Out: []ProjectionStatus{},
+			Summary: "Projections on the node that answers", Out: []adminapi.ProjectionStatus{},
 			Handle: core.Show(a.projections)},
 		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, PerNode: true,
-			Out: ProjectionStatus{}, Handle: a.rebuildProjection,
+			Out: adminapi.ProjectionStatus{}, Handle: a.rebuildProjection,
 			Params:  []core.Param{core.KeepAlive},
 			Summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
 	}
@@ -96,13 +96,13 @@ func (a *API) getOpenAPI(w http.ResponseWriter, _ *http.Request) error {
 	return err
 }
 
-func (a *API) poolInfo() PoolInfo {
+func (a *API) poolInfo() adminapi.PoolInfo {
 	s := a.Pool.State()
-	return PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(), Formed: s.Formed(),
+	return adminapi.PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(), Formed: s.Formed(),
 		Leader: leaderOf(a.Pool.Members()).ID, Node: a.Options.Node, Offset: s.Offset(), FileQuota: objects.ShowSize(s.Limits().FileQuota), FileBytes: s.FileBytes()}
 }
 
-func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *PoolChange) error {
+func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.PoolChange) error {
 	if c.Site == nil {
 		return chat.Refuse(chat.CodeInvalid, "nothing to change; give site")
 	}
@@ -111,9 +111,9 @@ func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	})
 }
 
-func (a *API) activeServers() (out ActiveServers) {
+func (a *API) activeServers() (out adminapi.ActiveServers) {
 	active := a.Pool.State().ActiveServers()
-	out = ActiveServers{ActiveServers: []event.NodeID{}, IdleServers: []event.NodeID{}}
+	out = adminapi.ActiveServers{ActiveServers: []event.NodeID{}, IdleServers: []event.NodeID{}}
 	for _, m := range a.Pool.Members() {
 		if len(active) == 0 || slices.Contains(active, m.ID) {
 			out.ActiveServers = append(out.ActiveServers, m.ID)
@@ -124,7 +124,7 @@ func (a *API) activeServers() (out ActiveServers) {
 	return out
 }
 
-func (a *API) setActive(w http.ResponseWriter, r *http.Request, o chat.Origin, c *ActiveServersChange) error {
+func (a *API) setActive(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.ActiveServersChange) error {
 	if c.Swap == (c.ActiveServers != nil) {
 		return chat.Refuse(chat.CodeInvalid, "give either active_servers or swap")
 	}
@@ -155,13 +155,13 @@ func (a *API) setActive(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	})
 }
 
-func leaderOf(ms []Member) Member {
+func leaderOf(ms []adminapi.Member) adminapi.Member {
 	for _, m := range ms {
-		if m.State == StateLeader {
+		if m.State == adminapi.StateLeader {
 			return m
 		}
 	}
-	return Member{}
+	return adminapi.Member{}
 }
 
 // awaitWithin is the maximum time that a request may wait for a node to apply an event.
@@ -185,7 +185,7 @@ func (a *API) getNode(w http.ResponseWriter, r *http.Request) error {
 }
 
 // node returns the status of this node as it is now.
-func (a *API) node(ctx context.Context) NodeStatus {
+func (a *API) node(ctx context.Context) adminapi.NodeStatus {
 	if a.Look != nil {
 		a.Look(ctx)
 	}
@@ -194,20 +194,20 @@ func (a *API) node(ctx context.Context) NodeStatus {
 
 func (a *API) getStatus(w http.ResponseWriter, r *http.Request) error {
 	all := a.statuses(r.Context())
-	if !slices.ContainsFunc(all, func(n NodeStatus) bool { return n.Node == a.Options.Node }) {
+	if !slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == a.Options.Node }) {
 		self := a.node(r.Context())
-		self.Node, self.State = a.Options.Node, StateOutside
+		self.Node, self.State = a.Options.Node, adminapi.StateOutside
 		all = append(all, self)
 	}
 	return answer.JSON(w, http.StatusOK, all)
 }
 
 // statuses asks all nodes for their status, because only a node knows how far it is.
-func (a *API) statuses(ctx context.Context) []NodeStatus {
+func (a *API) statuses(ctx context.Context) []adminapi.NodeStatus {
 	ctx, cancel := context.WithTimeout(ctx, core.RemoteTimeout)
 	defer cancel()
 	members := a.Pool.Members()
-	out := make([]NodeStatus, len(members))
+	out := make([]adminapi.NodeStatus, len(members))
 	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
@@ -224,7 +224,7 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 		head = max(head, st.Committed)
 	}
 	for i := range out {
-		if out[i].State != StateDown {
+		if out[i].State != adminapi.StateDown {
 			out[i].Lag = head - min(head, out[i].Applied)
 		}
 	}
@@ -232,12 +232,12 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 }
 
 // statusOf asks a member for its status. It is down if it answers neither there nor on its port for nodes.
-func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
+func (a *API) statusOf(ctx context.Context, m adminapi.Member) (st adminapi.NodeStatus) {
 	switch {
 	case m.ID == a.Options.Node:
 		st = a.node(ctx)
 	case m.HTTPS == "" && a.Silent != nil && a.Silent(m.ID): // without a leader, m.State does not say so
-		return NodeStatus{State: StateDown, Problems: []string{
+		return adminapi.NodeStatus{State: adminapi.StateDown, Problems: []string{
 			fmt.Sprintf("does not answer %s: start it if it is down, or check the network", a.Options.Node)}}
 	case a.Remote == nil || m.HTTPS == "":
 	default:
@@ -247,17 +247,17 @@ func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
 		switch {
 		case err == nil:
 		case m.OutOfDescriptors: // so it accepts no connection, and cannot say that itself
-			return NodeStatus{State: m.State, Failing: []string{"descriptors"}, Problems: []string{
+			return adminapi.NodeStatus{State: m.State, Failing: []string{"descriptors"}, Problems: []string{
 				"descriptors: " + shortage.NoDescriptors + "; that was its last report, and now it does not answer"}}
 		case a.Runs != nil && a.Runs(m.ID):
-			st = NodeStatus{Problems: []string{fmt.Sprintf("runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network", m.HTTPS, a.Options.Node, err)}}
+			st = adminapi.NodeStatus{Problems: []string{fmt.Sprintf("runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network", m.HTTPS, a.Options.Node, err)}}
 		default:
-			return NodeStatus{State: StateDown, Problems: []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}}
+			return adminapi.NodeStatus{State: adminapi.StateDown, Problems: []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}}
 		}
-		if m.State == StateDown { // it has just answered
-			m.State = StateVoter
-			if m.Vote == VoteNo || m.Vote == VoteLent {
-				m.State = StateStandby
+		if m.State == adminapi.StateDown { // it has just answered
+			m.State = adminapi.StateVoter
+			if m.Vote == adminapi.VoteNo || m.Vote == adminapi.VoteLent {
+				m.State = adminapi.StateStandby
 			}
 		}
 	}
@@ -285,7 +285,7 @@ type addressBook interface {
 }
 
 func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
-	var b AddMember
+	var b adminapi.AddMember
 	if err := answer.Read(r, &b); err != nil {
 		return err
 	}
@@ -298,12 +298,12 @@ func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
 	if host, port, err := net.SplitHostPort(b.Addr); err != nil || host == "" || port == "" {
 		return chat.Refuse(chat.CodeInvalid, "cannot add node %s: its address %q is not HOST:PORT, such as 192.0.2.4:15043", b.ID, b.Addr)
 	}
-	out := MemberChanged{Action: "add", Node: b.ID}
+	out := adminapi.MemberChanged{Action: "add", Node: b.ID}
 	for _, m := range a.Pool.Members() {
 		switch {
 		case m.ID == b.ID:
 			out.Addr, out.Was = b.Addr, m.Addr
-			out.Unchanged = m.Addr == b.Addr && (b.Standby || m.State == StateLeader || m.State == StateVoter)
+			out.Unchanged = m.Addr == b.Addr && (b.Standby || m.State == adminapi.StateLeader || m.State == adminapi.StateVoter)
 		case m.Addr == b.Addr:
 			return chat.Refuse(chat.CodeConflict, "cannot add node %s: %s is the address of node %s", b.ID, b.Addr, m.ID)
 		}
@@ -323,7 +323,7 @@ func (a *API) removeMember(w http.ResponseWriter, r *http.Request) error {
 }
 
 // toMember returns the handler that lets the leader do something to the node in the path.
-func (a *API) toMember(action string, do func(Pool, context.Context, event.NodeID) error) core.Handler {
+func (a *API) toMember(action string, do func(core.Pool, context.Context, event.NodeID) error) core.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		id, err := a.member(r)
 		if err != nil {
@@ -334,7 +334,7 @@ func (a *API) toMember(action string, do func(Pool, context.Context, event.NodeI
 }
 
 func (a *API) transfer(w http.ResponseWriter, r *http.Request) error {
-	var b Transfer
+	var b adminapi.Transfer
 	if err := answer.Read(r, &b); err != nil {
 		return err
 	}
@@ -342,7 +342,7 @@ func (a *API) transfer(w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", b.To)
 	}
 	for _, m := range a.Pool.Members() {
-		if m.ID == b.To && m.State == StateStandby {
+		if m.ID == b.To && m.State == adminapi.StateStandby {
 			return chat.Refuse(chat.CodeConflict, "node %s is a standby: it has no vote and cannot lead; promote it first", b.To)
 		}
 	}
@@ -359,16 +359,16 @@ func (a *API) member(r *http.Request) (event.NodeID, error) {
 }
 
 func (a *API) known(id event.NodeID) bool {
-	return slices.ContainsFunc(a.Pool.Members(), func(m Member) bool { return m.ID == id })
+	return slices.ContainsFunc(a.Pool.Members(), func(m adminapi.Member) bool { return m.ID == id })
 }
 
 // change changes the membership. Only the leader can; other nodes pass the request on.
 func (a *API) change(w http.ResponseWriter, r *http.Request, action string, id event.NodeID, do func(context.Context) error) error {
-	return a.changeMember(w, r, MemberChanged{Action: action, Node: id}, do)
+	return a.changeMember(w, r, adminapi.MemberChanged{Action: action, Node: id}, do)
 }
 
 // changeMember is change with the beginning of the answer.
-func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberChanged, do func(context.Context) error) error {
+func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out adminapi.MemberChanged, do func(context.Context) error) error {
 	action, id := out.Action, out.Node
 	if core.AsksWhatIf(r) {
 		out.WhatIf = true
@@ -379,7 +379,7 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 	}
 	a.Logger.Info("membership changed", core.KeyAction, action, core.KeyNode, id, core.KeyAdmin, core.CallerOf(r).Who)
 	for _, m := range a.Pool.Members() {
-		if (action == "remove" || action == "demote") && m.ID != id && (m.State == StateLeader || m.State == StateVoter) {
+		if (action == "remove" || action == "demote") && m.ID != id && (m.State == adminapi.StateLeader || m.State == adminapi.StateVoter) {
 			out.Voters++
 		}
 	}
@@ -427,7 +427,7 @@ func (a *API) shedClients(w http.ResponseWriter, r *http.Request) error {
 	if r.PathValue("member") != string(a.Options.Node) { // the body is for that node
 		return a.onMember(w, r, "shed", nil)
 	}
-	var b Shed
+	var b adminapi.Shed
 	if err := answer.Read(r, &b); err != nil {
 		return err
 	}
@@ -461,12 +461,12 @@ func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 		name = history.Name
 	}
 	find := func() int {
-		return slices.IndexFunc(a.Pool.Projections(), func(p ProjectionStatus) bool { return p.Projection == name })
+		return slices.IndexFunc(a.Pool.Projections(), func(p adminapi.ProjectionStatus) bool { return p.Projection == name })
 	}
 	if find() < 0 {
 		return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)
 	}
-	rebuild := func() (ProjectionStatus, error) {
+	rebuild := func() (adminapi.ProjectionStatus, error) {
 		err := a.Pool.Rebuild(r.Context(), name)
 		return a.Pool.Projections()[find()], err
 	}
@@ -480,6 +480,6 @@ func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, status)
 }
 
-func (a *API) projections() []ProjectionStatus {
-	return append([]ProjectionStatus{}, a.Pool.Projections()...)
+func (a *API) projections() []adminapi.ProjectionStatus {
+	return append([]adminapi.ProjectionStatus{}, a.Pool.Projections()...)
 }

@@ -13,35 +13,37 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func TestStatus(t *testing.T) {
 	looked := 0
-	f := newFixture(t, func(o *admin.Options) {
+	f := newFixture(t, func(o *core.Options) {
 		o.Look = func(context.Context) { looked++ }
-		o.Remote = func(_ context.Context, m admin.Member, _ event.Offset) (admin.NodeStatus, error) {
+		o.Remote = func(_ context.Context, m adminapi.Member, _ event.Offset) (adminapi.NodeStatus, error) {
 			switch m.ID {
 			case "n2":
-				return admin.NodeStatus{Node: "n2", State: "whatever it thinks", Applied: 1, Committed: 9, Version: "v", Sessions: 7}, nil
+				return adminapi.NodeStatus{Node: "n2", State: "whatever it thinks", Applied: 1, Committed: 9, Version: "v", Sessions: 7}, nil
 			case "n4":
-				return admin.NodeStatus{Node: "n4", Applied: 9, Committed: 9, Version: "v"}, nil
+				return adminapi.NodeStatus{Node: "n4", Applied: 9, Committed: 9, Version: "v"}, nil
 			}
-			return admin.NodeStatus{}, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+			return adminapi.NodeStatus{}, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 		}
 	})
-	f.pool.Nodes = []admin.Member{
-		{ID: "n1", State: admin.StateLeader},
-		{ID: "n2", State: admin.StateVoter, HTTPS: "x:1"},
-		{ID: "n3", State: admin.StateVoter, HTTPS: "x:2"},
-		{ID: "n4", State: admin.StateDown, HTTPS: "x:3"},
-		{ID: "n5", State: admin.StateStandby}, // added later: this node does not know its address
+	f.pool.Nodes = []adminapi.Member{
+		{ID: "n1", State: adminapi.StateLeader},
+		{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:1"},
+		{ID: "n3", State: adminapi.StateVoter, HTTPS: "x:2"},
+		{ID: "n4", State: adminapi.StateDown, HTTPS: "x:3"},
+		{ID: "n5", State: adminapi.StateStandby}, // added later: this node does not know its address
 	}
 	status := func() string {
 		var nodes []string
-		for _, n := range want[[]admin.NodeStatus](f, 200, "GET", "/status", "") {
+		for _, n := range want[[]adminapi.NodeStatus](f, 200, "GET", "/status", "") {
 			nodes = append(nodes, fmt.Sprintf("%s %s %d %d %d %q %d %q %v",
 				n.Node, n.State, n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.API, n.Problems))
 		}
@@ -58,12 +60,12 @@ func TestStatus(t *testing.T) {
 		t.Errorf("the node looked %d times at itself before it told its status", looked)
 	}
 	f.api.Runs = func(id event.NodeID) bool { return id == "n3" } // only its HTTPS port is closed
-	f.pool.Nodes[3].Vote, f.pool.Nodes[3].Site = admin.VoteLent, "west"
-	all := want[[]admin.NodeStatus](f, 200, "GET", "/status", "")
-	if n3, n4 := all[2], all[3]; n3.State != admin.StateVoter || !strings.Contains(fmt.Sprint(n3.Problems), "HTTPS port x:2") || n4.State != admin.StateStandby || n4.Site != "west" {
+	f.pool.Nodes[3].Vote, f.pool.Nodes[3].Site = adminapi.VoteLent, "west"
+	all := want[[]adminapi.NodeStatus](f, 200, "GET", "/status", "")
+	if n3, n4 := all[2], all[3]; n3.State != adminapi.StateVoter || !strings.Contains(fmt.Sprint(n3.Problems), "HTTPS port x:2") || n4.State != adminapi.StateStandby || n4.Site != "west" {
 		t.Errorf("%+v", all)
 	}
-	f.pool.Nodes = []admin.Member{{ID: "n5", State: admin.StateLeader}} // n1 was removed, and still runs
+	f.pool.Nodes = []adminapi.Member{{ID: "n5", State: adminapi.StateLeader}} // n1 was removed, and still runs
 	got = status()
 	w = `n5 leader 0 0 0 "" 0 "" []; n1 outside 2 2 0 "test" 0 "" []`
 	if got != w {
@@ -73,32 +75,32 @@ func TestStatus(t *testing.T) {
 
 // A node that has restarted alone knows neither a leader nor the HTTPS addresses of the others.
 func TestSilentNodeIsDownWithoutLeader(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.Silent = func(id event.NodeID) bool { return id == "n2" } })
-	f.pool.Nodes = []admin.Member{
-		{ID: "n1", State: admin.StateVoter}, {ID: "n2", State: admin.StateVoter}, {ID: "n3", State: admin.StateVoter},
+	f := newFixture(t, func(o *core.Options) { o.Silent = func(id event.NodeID) bool { return id == "n2" } })
+	f.pool.Nodes = []adminapi.Member{
+		{ID: "n1", State: adminapi.StateVoter}, {ID: "n2", State: adminapi.StateVoter}, {ID: "n3", State: adminapi.StateVoter},
 	}
-	all := want[[]admin.NodeStatus](f, 200, "GET", "/status", "")
-	if all[1].State != admin.StateDown || all[1].Lag != 0 || all[2].State != admin.StateVoter {
+	all := want[[]adminapi.NodeStatus](f, 200, "GET", "/status", "")
+	if all[1].State != adminapi.StateDown || all[1].Lag != 0 || all[2].State != adminapi.StateVoter {
 		t.Errorf("%+v", all)
 	}
 }
 
 func TestSilentNodeIsAskedBriefly(t *testing.T) {
 	deadlines := make([]time.Time, 2)
-	note := func(ctx context.Context, m admin.Member) {
+	note := func(ctx context.Context, m adminapi.Member) {
 		if i := slices.Index([]event.NodeID{"n2", "n3"}, m.ID); i >= 0 {
 			deadlines[i], _ = ctx.Deadline()
 		}
 	}
-	f := newFixture(t, func(o *admin.Options) {
+	f := newFixture(t, func(o *core.Options) {
 		o.Silent = func(id event.NodeID) bool { return id == "n2" }
-		o.Machine = func(ctx context.Context, m admin.Member) (admin.Machine, error) {
+		o.Machine = func(ctx context.Context, m adminapi.Member) (adminapi.Machine, error) {
 			note(ctx, m)
-			return admin.Machine{}, nil
+			return adminapi.Machine{}, nil
 		}
 	})
-	f.pool.Nodes = []admin.Member{{ID: "n1"}, {ID: "n2", HTTPS: "x:2"}, {ID: "n3", HTTPS: "x:3"}}
-	want[[]admin.Machine](f, 200, "GET", "/machines", "")
+	f.pool.Nodes = []adminapi.Member{{ID: "n1"}, {ID: "n2", HTTPS: "x:2"}, {ID: "n3", HTTPS: "x:3"}}
+	want[[]adminapi.Machine](f, 200, "GET", "/machines", "")
 	if deadlines[0].IsZero() || !deadlines[0].Before(deadlines[1]) {
 		t.Errorf("deadlines of the silent and of the running node: %v", deadlines)
 	}
@@ -108,7 +110,7 @@ func TestRemoteStatus(t *testing.T) {
 	f := newFixture(t)
 	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.TLS.VerifiedChains = append(r.TLS.VerifiedChains, r.TLS.PeerCertificates) // like a listener of the pool
-		if r.URL.Path != admin.Prefix+"/node" && r.URL.Path != admin.Prefix+"/node/digest" {
+		if r.URL.Path != adminapi.Prefix+"/node" && r.URL.Path != adminapi.Prefix+"/node/digest" {
 			t.Errorf("asked for %s", r.URL)
 		}
 		r.Header.Set("Authorization", "Bearer "+token)
@@ -120,7 +122,7 @@ func TestRemoteStatus(t *testing.T) {
 		asked = node
 		return srv.Client().Transport.(*http.Transport).TLSClientConfig
 	})
-	n9 := admin.Member{ID: "n9", HTTPS: strings.TrimPrefix(srv.URL, "https://")}
+	n9 := adminapi.Member{ID: "n9", HTTPS: strings.TrimPrefix(srv.URL, "https://")}
 	st, err := nodes.Status(t.Context(), n9, 0)
 	if err != nil || st.Applied != 2 || asked != "n9" {
 		t.Errorf("%+v, %v, asked %s", st, err, asked)
@@ -141,7 +143,7 @@ func TestRemoteStatus(t *testing.T) {
 
 func TestMembership(t *testing.T) {
 	f := newFixture(t)
-	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n2", State: admin.StateVoter, HTTPS: "127.0.0.1:2"})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "127.0.0.1:2"})
 	var done []string
 	f.pool.Change = func(action string, id event.NodeID) error {
 		done = append(done, action+" "+string(id))
@@ -149,7 +151,7 @@ func TestMembership(t *testing.T) {
 	}
 	want[map[string]any](f, 200, "POST", "/members", `{"id":"n3","addr":"127.0.0.1:3"}`)
 	want[map[string]any](f, 200, "POST", "/members/n2/promote", "")
-	if got := want[admin.MemberChanged](f, 200, "POST", "/members/n2/demote", ""); got.Voters != 1 {
+	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members/n2/demote", ""); got.Voters != 1 {
 		t.Errorf("%+v, want one voter that is left", got)
 	}
 	want[map[string]any](f, 200, "DELETE", "/members/n2", "")
@@ -169,7 +171,7 @@ func TestMembership(t *testing.T) {
 	}
 	// Only the node itself can: others redirect the client.
 	for _, path := range []string{"/members/n2/drain", "/members/n2/restart", "/members/n2/shed"} {
-		if w := f.do("POST", path, ""); w.Code != 307 || w.Header().Get("Location") != "https://127.0.0.1:2"+admin.Prefix+path {
+		if w := f.do("POST", path, ""); w.Code != 307 || w.Header().Get("Location") != "https://127.0.0.1:2"+adminapi.Prefix+path {
 			t.Errorf("%s: %d to %s", path, w.Code, w.Header().Get("Location"))
 		}
 	}
@@ -178,17 +180,17 @@ func TestMembership(t *testing.T) {
 	f.refused(404, chat.CodeNotFound, "POST", "/leader", `{"to":"n9"}`)
 	f.refused(400, chat.CodeInvalid, "POST", "/members", `{"id":"n3"}`)
 	f.refused(400, chat.CodeInvalid, "POST", "/members", `{"id":"n3","addr":"192.0.2.3"}`)
-	f.pool.Nodes[1].State = admin.StateStandby
+	f.pool.Nodes[1].State = adminapi.StateStandby
 	f.refused(409, chat.CodeConflict, "POST", "/leader", `{"to":"n2"}`)
 
 	// Only the leader can: other nodes redirect the client.
 	f.pool.Change = func(string, event.NodeID) error { return admin.ErrNotLeader }
-	f.pool.Nodes[0].State, f.pool.Nodes[1].State = admin.StateVoter, admin.StateLeader
+	f.pool.Nodes[0].State, f.pool.Nodes[1].State = adminapi.StateVoter, adminapi.StateLeader
 	w := f.do("DELETE", "/members/n2", "")
-	if l := w.Header().Get("Location"); w.Code != 307 || l != "https://127.0.0.1:2"+admin.Prefix+"/members/n2" {
+	if l := w.Header().Get("Location"); w.Code != 307 || l != "https://127.0.0.1:2"+adminapi.Prefix+"/members/n2" {
 		t.Errorf("%d to %s", w.Code, l)
 	}
-	f.pool.Nodes[1].State = admin.StateDown
+	f.pool.Nodes[1].State = adminapi.StateDown
 	f.refused(503, chat.CodeUnavailable, "DELETE", "/members/n2", "")
 }
 
@@ -196,13 +198,13 @@ func TestMembership(t *testing.T) {
 func TestNinthMemberCanBeAddedByAddress(t *testing.T) {
 	f := newFixture(t)
 	f.pool.Change = func(string, event.NodeID) error { return nil }
-	f.pool.Nodes = []admin.Member{{ID: "n1", State: admin.StateLeader}, {ID: "n2"}, {ID: "n3"}, {ID: "n4"}, {ID: "n5"},
+	f.pool.Nodes = []adminapi.Member{{ID: "n1", State: adminapi.StateLeader}, {ID: "n2"}, {ID: "n3"}, {ID: "n4"}, {ID: "n5"},
 		{ID: "n6"}, {ID: "n17"}}
 	const add = "/members?what_if=true"
-	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:18"}`)
-	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n18"})
-	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n19","addr":"127.0.0.1:19"}`)
-	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:19"}`) // a new address
+	want[adminapi.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:18"}`)
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n18"})
+	want[adminapi.MemberChanged](f, 200, "POST", add, `{"id":"n19","addr":"127.0.0.1:19"}`)
+	want[adminapi.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:19"}`) // a new address
 }
 
 func TestLists(t *testing.T) {
@@ -212,12 +214,12 @@ func TestLists(t *testing.T) {
 			t.Errorf("%s: %d %s", path, w.Code, w.Body)
 		}
 	}
-	f.pool.FeedList = []admin.FeedStatus{{Feed: "lyncxml", State: "running"}}
-	f.pool.ProjectionList = []admin.ProjectionStatus{{Projection: "rooms"}}
-	if got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].Feed != "lyncxml" {
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "lyncxml", State: "running"}}
+	f.pool.ProjectionList = []adminapi.ProjectionStatus{{Projection: "rooms"}}
+	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].Feed != "lyncxml" {
 		t.Errorf("%+v", got)
 	}
-	if got := want[[]admin.ProjectionStatus](f, 200, "GET", "/projections", ""); got[0].Projection != "rooms" {
+	if got := want[[]adminapi.ProjectionStatus](f, 200, "GET", "/projections", ""); got[0].Projection != "rooms" {
 		t.Errorf("%+v", got)
 	}
 }
@@ -226,13 +228,13 @@ func TestLists(t *testing.T) {
 func TestAddressOfMember(t *testing.T) {
 	f := newFixture(t)
 	f.refused(409, chat.CodeConflict, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:1"}`)
-	if got := want[admin.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:1"}`); !got.Unchanged {
+	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:1"}`); !got.Unchanged {
 		t.Errorf("the same address: %+v", got)
 	}
-	if got := want[admin.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:2"}`); got.Unchanged || got.Was != "127.0.0.1:1" || got.Addr != "127.0.0.1:2" {
+	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:2"}`); got.Unchanged || got.Was != "127.0.0.1:1" || got.Addr != "127.0.0.1:2" {
 		t.Errorf("another address: %+v", got)
 	}
-	if got := want[admin.MemberChanged](f, 200, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:2"}`); got != (admin.MemberChanged{Action: "add", Node: "n2"}) {
+	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:2"}`); got != (adminapi.MemberChanged{Action: "add", Node: "n2"}) {
 		t.Errorf("a new node: %+v", got)
 	}
 }

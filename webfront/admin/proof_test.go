@@ -13,9 +13,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // fakeProver returns its arguments.
@@ -28,8 +29,8 @@ type fakeProver struct {
 	broken   error
 }
 
-func (p *fakeProver) Texts(_ context.Context, _ string, r admin.ProvenRange, visit func(admin.ProofPiece) error) error {
-	if err := visit(admin.ProofPiece{Offset: r.First, Text: []byte{byte(r.Last), byte(r.End), byte(r.Size)}}); err != nil {
+func (p *fakeProver) Texts(_ context.Context, _ string, r adminapi.ProvenRange, visit func(adminapi.ProofPiece) error) error {
+	if err := visit(adminapi.ProofPiece{Offset: r.First, Text: []byte{byte(r.Last), byte(r.End), byte(r.Size)}}); err != nil {
 		return err
 	}
 	return p.broken
@@ -40,14 +41,14 @@ func (p *fakeProver) feed(f *fixture) {
 	f.pool.Must(f.t, chat.Origin{By: "node:n1", Node: "n1", Trusted: true}, &chat.ClaimFeed{Feed: "archive"})
 }
 
-func (p *fakeProver) Checkpoint(_ context.Context, since int64) (admin.LogCheckpoint, error) {
+func (p *fakeProver) Checkpoint(_ context.Context, since int64) (adminapi.LogCheckpoint, error) {
 	p.since = since
-	return admin.LogCheckpoint{Checkpoint: "pool\n7\n"}, p.broken
+	return adminapi.LogCheckpoint{Checkpoint: "pool\n7\n"}, p.broken
 }
 
-func (p *fakeProver) Prove(_ context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (admin.FeedProof, error) {
+func (p *fakeProver) Prove(_ context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (adminapi.FeedProof, error) {
 	p.feedName, p.from, p.to, p.since, p.size, p.texts = feed, from, to, since, size, texts
-	return admin.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool", Directory: "/archive"}, p.broken
+	return adminapi.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool", Directory: "/archive"}, p.broken
 }
 
 func (p *fakeProver) Records(_ context.Context, from, to event.Offset, visit func(event.Time, []byte) error) error {
@@ -59,7 +60,7 @@ func (p *fakeProver) Records(_ context.Context, from, to event.Offset, visit fun
 	return p.broken
 }
 
-func (p *fakeProver) Case(_ context.Context, q admin.CaseQuery, begin func() error, write func(string, []byte) error) (lacks admin.CaseLacks, err error) {
+func (p *fakeProver) Case(_ context.Context, q adminapi.CaseQuery, begin func() error, write func(string, []byte) error) (lacks adminapi.CaseLacks, err error) {
 	if slices.Contains(q.Rooms, "nowhere") {
 		return lacks, chat.Refuse(chat.CodeNotFound, "no room %q", q.Rooms)
 	}
@@ -72,8 +73,8 @@ func (p *fakeProver) Case(_ context.Context, q admin.CaseQuery, begin func() err
 	return lacks, p.broken
 }
 
-func (p *fakeProver) Count(_ context.Context, q admin.CaseQuery) (admin.CaseCount, error) {
-	return admin.CaseCount{Rooms: len(q.Rooms)}, p.broken
+func (p *fakeProver) Count(_ context.Context, q adminapi.CaseQuery) (adminapi.CaseCount, error) {
+	return adminapi.CaseCount{Rooms: len(q.Rooms)}, p.broken
 }
 
 // A case is recorded before anything is sent, and only if it can be answered.
@@ -82,7 +83,7 @@ func TestCase(t *testing.T) {
 	body := func(path string) string {
 		t.Helper()
 		b := f.do("GET", path, "").Body.String()
-		var x admin.FeedFile
+		var x adminapi.FeedFile
 		if err := json.Unmarshal([]byte(b[:strings.Index(b, "\n")]), &x); err != nil {
 			t.Fatal(b, err)
 		}
@@ -133,10 +134,10 @@ func TestCase(t *testing.T) {
 func TestProof(t *testing.T) {
 	f := newFixture(t)
 	f.prover.feed(f)
-	if c := want[admin.LogCheckpoint](f, 200, "GET", "/checkpoint", ""); c.Checkpoint != "pool\n7\n" {
+	if c := want[adminapi.LogCheckpoint](f, 200, "GET", "/checkpoint", ""); c.Checkpoint != "pool\n7\n" {
 		t.Errorf("%+v", c)
 	}
-	got := want[admin.FeedProof](f, 200, "GET", "/feeds/archive/proof?from=2&to=9&since=4&size=8", "")
+	got := want[adminapi.FeedProof](f, 200, "GET", "/feeds/archive/proof?from=2&to=9&since=4&size=8", "")
 	if p := f.prover; p.feedName != "archive" || p.from != 2 || p.to != 9 || p.since != 4 || p.size != 8 || got.Directory != "/archive" || string(got.Proof) != `{"format":"x"}` {
 		t.Errorf("%+v, asked for %+v", got, *f.prover)
 	}
@@ -146,7 +147,7 @@ func TestProof(t *testing.T) {
 	if f.prover.texts {
 		t.Error("a program of an earlier version gets a format that it does not know")
 	}
-	if want[admin.FeedProof](f, 200, "GET", "/feeds/archive/proof?texts=true", ""); !f.prover.texts {
+	if want[adminapi.FeedProof](f, 200, "GET", "/feeds/archive/proof?texts=true", ""); !f.prover.texts {
 		t.Error("texts=true is ignored")
 	}
 	if b := f.do("GET", "/feeds/archive/texts?from=1&to=2&end=3&size=4", "").Body.String(); b != `{"offset":1,"text":"AgME"}`+"\n" {
@@ -168,7 +169,7 @@ func TestProof(t *testing.T) {
 
 // A node without a key says what to do.
 func TestNoKey(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.Prover = nil })
+	f := newFixture(t, func(o *core.Options) { o.Prover = nil })
 	f.prover.feed(f)
 	for _, p := range []string{"/checkpoint", "/feeds/archive/proof", "/log/records"} {
 		if p := f.refused(404, chat.CodeNotFound, "GET", p, ""); !strings.Contains(p.Detail, "signing_key") {

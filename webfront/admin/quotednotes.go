@@ -6,7 +6,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // eraseNotesBefore erases the notes that quote some texts, if the rules accept the removal of these texts. Afterwards,

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
-	"parley/webfront/transfer"
 )
 
 func (p *place) target(id uint64) chat.Target {
@@ -43,7 +43,7 @@ func TestReactionsReachAdministrators(t *testing.T) {
 	to := newFixture(t)
 	to.pool.Advance(time.Hour)
 	for range 2 {
-		want[transfer.Result](to, 200, "POST", "/data/import", p.do("GET", "/data/export", "").Body.String())
+		want[exportformat.Result](to, 200, "POST", "/data/import", p.do("GET", "/data/export", "").Body.String())
 	}
 	for _, f := range []*fixture{p.fixture, to} {
 		for _, path := range []string{"/rooms/Desk/messages", "/messages?filter=ship", "/data/export", fmt.Sprint("/log/state?room=Desk&at=", f.head())} {
@@ -69,7 +69,7 @@ func TestReactionsGoWithTheirMessage(t *testing.T) {
 	if got := p.do("GET", "/rooms/Desk/messages", "").Body.String(); strings.Contains(got, "👎") || !strings.Contains(got, "🎉") {
 		t.Errorf("after the replacement of one: %s", got)
 	}
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
 	p.takes(2, "/clear", p.upToNow())
 	p.erased(append(gone, held, later)...)
 }
@@ -90,11 +90,11 @@ func TestImportedRepliesInAnyOrder(t *testing.T) {
 	}
 	to := newFixture(t)
 	to.pool.Advance(time.Hour)
-	want[transfer.Result](to, 200, "POST", "/data/import", answer)
+	want[exportformat.Result](to, 200, "POST", "/data/import", answer)
 	if got := to.do("GET", "/rooms/Desk/messages", "").Body.String(); strings.Contains(got, "reply_to") {
 		t.Errorf("it answers another message: %s", got)
 	}
-	want[transfer.Result](to, 200, "POST", "/data/import", whole)
+	want[exportformat.Result](to, 200, "POST", "/data/import", whole)
 	lines := strings.Split(to.do("GET", "/rooms/Desk/messages", "").Body.String(), "\n")
 	if !strings.Contains(lines[0], `"message_id":3`) || !strings.Contains(lines[0], "the question") || !strings.Contains(lines[1], `"reply_to":3`) {
 		t.Errorf("%s", lines)

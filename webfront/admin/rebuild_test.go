@@ -8,14 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func TestRebuildIsKeptAliveOnRequest(t *testing.T) {
 	f := newFixture(t)
-	f.pool.ProjectionList = []admin.ProjectionStatus{{Projection: "history"}}
+	f.pool.ProjectionList = []adminapi.ProjectionStatus{{Projection: "history"}}
 	const route = "/projections/history/rebuild"
 	if w := f.do("POST", route, ""); w.Header().Get("Content-Type") != "application/json" {
 		t.Errorf("without the parameter: %v %s", w.Header(), w.Body)
@@ -29,7 +29,7 @@ func TestRebuildIsKeptAliveOnRequest(t *testing.T) {
 		`"projection":"history"`: nil,
 		`{"problem":`:            chat.Refuse(chat.CodeConflict, "it has stopped"),
 	} {
-		r, err := http.NewRequestWithContext(t.Context(), "POST", node.URL+admin.Prefix+route+"?keep_alive=true", nil)
+		r, err := http.NewRequestWithContext(t.Context(), "POST", node.URL+adminapi.Prefix+route+"?keep_alive=true", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

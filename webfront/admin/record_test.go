@@ -8,10 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 var bobAtHisDesk = chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
@@ -38,7 +39,7 @@ func TestLongQuestion(t *testing.T) {
 func TestQuestionInTheBody(t *testing.T) {
 	f := newFixture(t)
 	f.talk()
-	want[admin.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"id":2,"user_uri":["alice","bob"],"case_sensitive":true}`)
+	want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"id":2,"user_uri":["alice","bob"],"case_sensitive":true}`)
 	if r, ok := f.last().Event.(*event.AdminRead); !ok || r.Filter != "/rooms/Lobby/messages/remove?what_if=true&case_sensitive=true&id=2&user_uri=alice&user_uri=bob" {
 		t.Errorf("%+v", f.last().Event)
 	}
@@ -75,7 +76,7 @@ func (g *growing) Copy(ctx context.Context, after string, files *event.Offset, w
 // What is posted between the record of a backup and its copy is in the backup, so the backup is recorded again.
 func TestBackupIsRecordedAfterItsMessages(t *testing.T) {
 	log := new(growing)
-	f := newFixture(t, func(o *admin.Options) { o.Backups = log })
+	f := newFixture(t, func(o *core.Options) { o.Backups = log })
 	room := f.talk()
 	for cmd, events := range map[chat.Command]event.Offset{&chat.Post{Room: room, Text: "just in time"}: 3, &chat.ReadHistory{Room: room}: 2} {
 		log.grow = func() event.Offset { return f.pool.Must(t, bobAtHisDesk, cmd).Offset }
@@ -88,11 +89,11 @@ func TestBackupIsRecordedAfterItsMessages(t *testing.T) {
 
 // lateProver makes cases whose end is fixed some time after they are recorded.
 type lateProver struct {
-	admin.Prover
+	adminapi.Prover
 	meanwhile func()
 }
 
-func (p *lateProver) Case(_ context.Context, _ admin.CaseQuery, begin func() error, write func(string, []byte) error) (lacks admin.CaseLacks, err error) {
+func (p *lateProver) Case(_ context.Context, _ adminapi.CaseQuery, begin func() error, write func(string, []byte) error) (lacks adminapi.CaseLacks, err error) {
 	if err := begin(); err != nil {
 		return lacks, err
 	}
@@ -102,7 +103,7 @@ func (p *lateProver) Case(_ context.Context, _ admin.CaseQuery, begin func() err
 
 func TestCaseIsRecordedAfterItsMessages(t *testing.T) {
 	prover := new(lateProver)
-	f := newFixture(t, func(o *admin.Options) { o.Prover = prover })
+	f := newFixture(t, func(o *core.Options) { o.Prover = prover })
 	room := f.talk()
 	prover.meanwhile = func() { f.pool.Must(t, bobAtHisDesk, &chat.Post{Room: room, Text: "just in time"}) }
 	if w := f.do("GET", "/case?format=csv", ""); w.Code != 200 || f.last().Kind() != event.KindAdminRead {
@@ -132,9 +133,9 @@ func TestAnswerEndsWithTheRole(t *testing.T) {
 			f.pool.Must(t, bobAtHisDesk, &chat.Post{Room: room, Text: strings.Repeat("long ", 1000)})
 		}
 		f.pool.Must(t, bobAtHisDesk, &chat.Post{Room: room, Text: "the end"})
-		r := httptest.NewRequest("GET", admin.Prefix+path, nil)
+		r := httptest.NewRequest("GET", adminapi.Prefix+path, nil)
 		r.Header.Set("Authorization", "Bearer "+f.issue("ann", "auditor"))
-		w := &watched{httptest.NewRecorder(), func() { want[admin.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`) }}
+		w := &watched{httptest.NewRecorder(), func() { want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`) }}
 		f.api.ServeHTTP(w, r)
 		if got := w.Body.String(); strings.Contains(got, "the end") || strings.Count(got, `{"problem":`) != 1 || !strings.HasSuffix(got, "}}\n") {
 			t.Errorf("%s ends with %s", path, got[max(0, len(got)-300):])

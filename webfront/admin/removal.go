@@ -11,13 +11,14 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
-	"parley/webfront/admin/internal/core"
-	"parley/webfront/transfer"
+	"parley/webfront/admin/core"
+	"parley/webfront/transfer/importer"
 )
 
 // copiesStay is part of the answer to each removal.
@@ -364,7 +365,7 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 	for _, req := range reqs {
 		res, err := x.a.core.Persist(ctx, req)
 		if err != nil && removed > 0 {
-			return transfer.Stopped("removal", removed, x.messages, "messages", err)
+			return importer.Stopped("removal", removed, x.messages, "messages", err)
 		}
 		if err != nil {
 			return err
@@ -383,20 +384,20 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 // warn tells what stays, though the administrator may expect it to go.
 func (x *removal) warn(w http.ResponseWriter, sel core.Selection) {
 	if x.s.Began(&x.o) {
-		w.Header().Add(WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
+		w.Header().Add(adminapi.WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
 	}
 	if x.left > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf("messages that stay because a legal hold keeps them: %d. They are in no history, only in the log", x.left))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that stay because a legal hold keeps them: %d. They are in no history, only in the log", x.left))
 	}
 	if x.spared > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf("messages that match the filter only without its punctuation, and so are not selected: %d. To remove them too, leave the punctuation out, or name them by id", x.spared))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that match the filter only without its punctuation, and so are not selected: %d. To remove them too, leave the punctuation out, or name them by id", x.spared))
 	}
 	warnOfFurtherMessages(w, x.further)
 	if x.replaced > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
 	}
 	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
-		w.Header().Add(WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
+		w.Header().Add(adminapi.WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}
 }
 
@@ -422,7 +423,7 @@ func warnOfFurtherMessages(w http.ResponseWriter, ids []uint64) {
 // warnOfErasedWords counts the searches and reads that lose their words.
 func warnOfErasedWords(w http.ResponseWriter, words []chat.Request) {
 	if n := len(textsErasedBy(chat.Plan{Commands: commandsOf(words)})); n > 0 {
-		w.Header().Add(WarningHeader,
+		w.Header().Add(adminapi.WarningHeader,
 			fmt.Sprintf("records of searches and reads whose words this removal erases too: %d", n))
 	}
 }
@@ -467,7 +468,7 @@ func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
 }
 
 func (x *removal) answer(w http.ResponseWriter) error {
-	return answer.JSON(w, http.StatusOK, MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: copiesStay})
+	return answer.JSON(w, http.StatusOK, adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: copiesStay})
 }
 
 // removeRoom is submit for the removal of a room.
@@ -477,7 +478,7 @@ func (a *API) removeRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	x := a.newRemoval(s, room, o)
 	x.whole, x.until = c, math.MaxInt64
 	return x.run(w, r, core.Selection{}, func() error {
-		return answer.JSON(w, http.StatusOK, Removed{Removed: name, Offset: x.offset, Note: copiesStay})
+		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: name, Offset: x.offset, Note: copiesStay})
 	})
 }
 

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -76,14 +76,14 @@ func streamed[T any](f *fixture, path string) (out []T) {
 // get reads with a filter, and returns the offset of the record.
 func (p *place) get(filter string) event.Offset {
 	p.t.Helper()
-	streamed[admin.Message](p.fixture, "/rooms/"+p.name+"/messages?filter="+url.QueryEscape(filter))
+	streamed[adminapi.Message](p.fixture, "/rooms/"+p.name+"/messages?filter="+url.QueryEscape(filter))
 	return p.head()
 }
 
 func (p *place) has(texts ...string) {
 	p.t.Helper()
 	var got []string
-	for _, m := range streamed[admin.Message](p.fixture, "/rooms/"+p.name+"/messages") {
+	for _, m := range streamed[adminapi.Message](p.fixture, "/rooms/"+p.name+"/messages") {
 		got = append(got, m.Body)
 	}
 	if !slices.Equal(got, texts) {
@@ -95,11 +95,11 @@ func (p *place) has(texts ...string) {
 func (p *place) takes(messages int, route, body string) string {
 	p.t.Helper()
 	w := p.do("POST", "/rooms/"+p.name+route, body)
-	var r admin.MessagesRemoved
+	var r adminapi.MessagesRemoved
 	if err := json.Unmarshal(w.Body.Bytes(), &r); err != nil || w.Code != 200 || r.Messages != messages || !strings.Contains(r.Note, "Backups") {
 		p.t.Fatalf("%s %s: %d %s, want %d messages", route, body, w.Code, w.Body, messages)
 	}
-	return strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+	return strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 }
 
 const rm = "/messages/remove"
@@ -151,7 +151,7 @@ func TestRemovalTakesAllVersions(t *testing.T) {
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", fmt.Sprintf(`{"from_offset":%d}`, p.head()))
 	p.refused(409, chat.CodeConflict, "POST", "/rooms/Desk/clear", until)
 	p.refused(409, chat.CodeConflict, "POST", "/rooms/Desk"+rm, `{"id":1}`)
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
 	p.takes(2, "/clear", until)
 	p.has("other")
 
@@ -218,11 +218,11 @@ func TestRemovalMindsPunctuation(t *testing.T) {
 	}
 	remove := func(filter string) (n int, warning string) {
 		w := p.do("POST", "/rooms/"+p.name+"/messages/remove", fmt.Sprintf(`{"filter":%q,"remove":true}`, filter))
-		var out admin.MessagesRemoved
+		var out adminapi.MessagesRemoved
 		if err := json.Unmarshal(w.Body.Bytes(), &out); err != nil || w.Code != 200 {
 			t.Fatal(w.Body, err)
 		}
-		return out.Messages, w.Header().Get(admin.WarningHeader)
+		return out.Messages, w.Header().Get(adminapi.WarningHeader)
 	}
 	if n, warning := remove("cafe: c++"); n != 1 || warning != "" {
 		t.Errorf("without the accent: %d, %q", n, warning)
@@ -236,8 +236,8 @@ func TestRepeatedRemovalSaysSo(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "secret")
 	for _, repeated := range []bool{false, true} {
-		w := p.do("POST", "/rooms/"+p.name+rm, `{"filter":"secret","remove":true}`, admin.KeyHeader, "ticket-7")
-		if w.Code != 200 || strings.Contains(w.Header().Get(admin.WarningHeader), "carried out before") != repeated {
+		w := p.do("POST", "/rooms/"+p.name+rm, `{"filter":"secret","remove":true}`, adminapi.KeyHeader, "ticket-7")
+		if w.Code != 200 || strings.Contains(w.Header().Get(adminapi.WarningHeader), "carried out before") != repeated {
 			t.Errorf("repeated %v: %d, %v", repeated, w.Code, w.Header())
 		}
 	}
@@ -267,7 +267,7 @@ func TestAuthorWithComma(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "mine")
 	want[objects.User](p.fixture, 200, "PATCH", "/users/alice", `{"display_name":"Liddell, Alice"}`)
-	if got := p.do("GET", "/rooms/"+p.name+"/messages?user_uri=liddell&user_uri=Alice&user_uri=bob", ""); !strings.Contains(got.Body.String(), "mine") || got.Header().Get(admin.WarningHeader) != "" {
+	if got := p.do("GET", "/rooms/"+p.name+"/messages?user_uri=liddell&user_uri=Alice&user_uri=bob", ""); !strings.Contains(got.Body.String(), "mine") || got.Header().Get(adminapi.WarningHeader) != "" {
 		t.Errorf("%v: %s", got.Header(), got.Body)
 	}
 	want[objects.User](p.fixture, 200, "PATCH", "/users/alice", `{"display_name":"Bob, Alice"}`)
@@ -294,7 +294,7 @@ func TestRoomWithoutHistory(t *testing.T) {
 		p.say("alice", text)
 	}
 	p.say("bob", "held")
-	if got := streamed[admin.Message](p.fixture, "/rooms/Desk/messages?id=2"); len(got) != 1 || got[0].Body != "two" || !got[0].Unlogged {
+	if got := streamed[adminapi.Message](p.fixture, "/rooms/Desk/messages?id=2"); len(got) != 1 || got[0].Body != "two" || !got[0].Unlogged {
 		t.Errorf("%+v", got)
 	}
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"user_uri":["bob"]}`)
@@ -318,7 +318,7 @@ func TestRemovalErasesQuotes(t *testing.T) {
 	p.say("bob", "lunch at noon")
 	gone := []event.Offset{p.search("bob", "zoe card"), other.search("bob", "CARD", p.id), p.get("4000123412341234"), p.get("pleas"),
 		p.search("bob", "400012341234 typo"), other.get("4000123412341234")}
-	want[admin.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", `{"filter":"zoe"}`)
+	want[adminapi.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", `{"filter":"zoe"}`)
 	gone = append(gone, p.head())
 	if w := p.do("GET", "/rooms/Desk/messages?filter=card", "", as(p.issue("otto", "operator"))...); w.Code != 403 {
 		t.Fatal(w.Code)
@@ -350,7 +350,7 @@ func TestHeldWordsAreErasedAfterTheRelease(t *testing.T) {
 	held.say("alice", "no secret")
 	held.search("bob", "lunch")
 	free, byUser := p.search("bob", "secret"), held.search("bob", "secret", p.id)
-	streamed[admin.Message](p.fixture, "/messages?filter=secret")
+	streamed[adminapi.Message](p.fixture, "/messages?filter=secret")
 	byAdmin := p.head()
 	if p.last().Kind() == event.KindMessagesShown {
 		byAdmin--
@@ -361,7 +361,7 @@ func TestHeldWordsAreErasedAfterTheRelease(t *testing.T) {
 	p.eraseLeftovers()
 	p.erased(free)
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
 	p.eraseLeftovers()
 	p.erased(free, byUser, byAdmin)
 	head := p.head()
@@ -382,7 +382,7 @@ func TestProtectedWordsOutlastTheNameOfTheirRoom(t *testing.T) {
 		What: "message.read", Rule: "A1", Reason: "no role", Request: "GET /rooms/Desk/messages?filter=secret",
 	}).Offset
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 	p.eraseLeftovers()
 	p.erased()
 
@@ -416,7 +416,7 @@ func TestRemovalKeepsHeldWordsOfARenamedRoom(t *testing.T) {
 	hasAll(t, p.takes(1, rm, `{"id":1}`), "a legal hold covers them: 2")
 	p.erased(free)
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/case", "")
 	p.eraseLeftovers()
 	p.erased(free, nameTaken, nameGone)
 }
@@ -445,7 +445,7 @@ func TestHoldDuringRemoval(t *testing.T) {
 		p.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, &chat.SetHold{Hold: "sudden", Info: event.HoldInfo{Authors: []event.Principal{"sip:bob@contoso.test"}}})
 		return nil
 	}
-	want[admin.Problem](p.fixture, 409, "POST", "/rooms/Desk"+rm, `{"id":1}`)
+	want[adminapi.Problem](p.fixture, 409, "POST", "/rooms/Desk"+rm, `{"id":1}`)
 	p.erased()
 	p.has("secret")
 }
@@ -463,7 +463,7 @@ func TestRemovalBefore03(t *testing.T) {
 	p.say("bob", "rude")
 	p.refuses("POST", "/rooms/Desk"+rm, `{"hide":true}`, "version 0.3")
 	p.refuses("PATCH", "/categories/Of%20Desk", `{"keep_at_least_days":1}`, "version 0.3")
-	want[admin.Removed](f, 200, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/rooms/Desk", "")
 	p.erased()
 }
 
@@ -475,14 +475,14 @@ func TestMessageShowsAllTexts(t *testing.T) {
 	p.say("bob", "nothing")
 	other.say("bob", "at any rate")
 	for _, filter := range []string{"gehalter", "fix"} {
-		got := streamed[admin.Message](p.fixture, "/rooms/Desk/messages?filter="+filter)
+		got := streamed[adminapi.Message](p.fixture, "/rooms/Desk/messages?filter="+filter)
 		if len(got) != 1 || !strings.Contains(got[0].RTFWords, "fix the rate") || got[0].Links == nil || (*got[0].Links)[0].Name != "Gehälter.csv" {
 			t.Errorf("%s: %+v", filter, got)
 		}
 	}
 	for query, rooms := range map[string]string{"": "[Desk Other]", "&room=Other": "[Other]", "&user_uri=alice": "[Desk]", "&end_date=2001-01-01T00:00:00Z": "[]"} {
 		var got []string
-		for _, m := range streamed[admin.FoundMessage](p.fixture, "/messages?filter=rate"+query) {
+		for _, m := range streamed[adminapi.FoundMessage](p.fixture, "/messages?filter=rate"+query) {
 			if got = append(got, m.RoomName); m.Text != m.Body || m.Author != m.By {
 				t.Errorf("%+v", m)
 			}
@@ -518,7 +518,7 @@ func TestSearchedWordsMeanThemselves(t *testing.T) {
 			{"/rooms/Desk", "go", "", "[5 6]"},
 		} {
 			var got []uint64
-			for _, m := range streamed[admin.Message](f, c.path+"/messages?filter="+url.QueryEscape(c.words)+c.more) {
+			for _, m := range streamed[adminapi.Message](f, c.path+"/messages?filter="+url.QueryEscape(c.words)+c.more) {
 				got = append(got, m.ID)
 			}
 			if fmt.Sprint(got) != c.want {

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // resource serves one type of object.
@@ -54,7 +55,7 @@ func (rs *resource[V, J, C, P]) routes() []core.Route {
 			In: *new(C), Out: *new(J), Params: written, Handle: core.WithBody(a.core, rs.patch)})
 	}
 	if rs.Drop != nil {
-		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops, Out: Removed{},
+		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops, Out: adminapi.Removed{},
 			Params: append(slices.Clone(rs.RmParams), core.WhatIf), Handle: rs.delete})
 	}
 	return out
@@ -209,7 +210,7 @@ func (rs *resource[V, J, C, P]) answer(w http.ResponseWriter, r *http.Request, s
 	s := rs.a.Pool.State()
 	o, err := rs.Find(s, id)
 	if err != nil {
-		return answer.JSON(w, status, Gone{ID: id, Removed: true, Offset: at})
+		return answer.JSON(w, status, adminapi.Gone{ID: id, Removed: true, Offset: at})
 	}
 	return rs.reply(w, r, status, s, o)
 }
@@ -229,7 +230,7 @@ func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o c
 	}
 	return rs.a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		id := rs.Made(rs.a.Pool.State(), c, out.Result)
-		w.Header().Set("Location", Prefix+rs.Path+"/"+url.PathEscape(id))
+		w.Header().Set("Location", adminapi.Prefix+rs.Path+"/"+url.PathEscape(id))
 		return rs.answer(w, r, http.StatusCreated, id, out.Offset)
 	})
 }
@@ -243,7 +244,7 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 		}
 		id := subject(e)
 		if id == "" {
-			return chat.Refuse(chat.CodeConflict, "the %s was used for another request; use a new one", KeyHeader)
+			return chat.Refuse(chat.CodeConflict, "the %s was used for another request; use a new one", adminapi.KeyHeader)
 		}
 		rs.a.core.Confirmed(r.Context(), w, e.Offset)
 		return rs.answer(w, r, http.StatusOK, id, e.Offset)
@@ -293,7 +294,7 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 			return err
 		}
 		rs.a.core.Confirmed(r.Context(), w, e.Offset)
-		again := Removed{Removed: nameOfRemoved(e, r.PathValue(rs.Key)), Offset: e.Offset}
+		again := adminapi.Removed{Removed: nameOfRemoved(e, r.PathValue(rs.Key)), Offset: e.Offset}
 		if e.Kind() == event.KindRoomRemoved {
 			again.Note = copiesStay
 		}
@@ -304,7 +305,7 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 		return err
 	}
 	done := func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, Removed{Removed: rs.Name(found), Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: rs.Name(found), Offset: out.Offset})
 	}
 	switch cmd := cmd.(type) {
 	case *chat.RemoveRoom:

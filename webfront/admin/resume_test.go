@@ -14,7 +14,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // objectingGuard objects, and cannot read the backups.
@@ -29,7 +29,7 @@ func (objectingGuard) OldBackups(context.Context) ([]string, error) {
 }
 
 func TestResume(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.Deletion = objectingGuard{} })
+	f := newFixture(t, func(o *core.Options) { o.Deletion = objectingGuard{} })
 	f.talk()
 	f.pool.Advance(50 * 24 * time.Hour)
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
@@ -115,7 +115,7 @@ func TestRemovalDuringAPause(t *testing.T) {
 		})
 	})
 	t.Run("by an objection", func(t *testing.T) {
-		f := newFixture(t, func(o *admin.Options) { o.Deletion = objectingGuard{} })
+		f := newFixture(t, func(o *core.Options) { o.Deletion = objectingGuard{} })
 		f.removeDuringPause(func() {})
 	})
 }
@@ -127,7 +127,7 @@ func (f *fixture) removeDuringPause(pause func()) {
 	writeAndReplace := func(user string) event.Offset {
 		f.write(hall, user, "hello")
 		body := `{"user_uri":["` + user + `"],"replace_message":"instead of ` + user + `"}`
-		return want[admin.MessagesRemoved](f, 200, "POST", remove, body).Offset
+		return want[adminapi.MessagesRemoved](f, 200, "POST", remove, body).Offset
 	}
 	writeAndReplace("alice")
 	f.pool.Advance(50 * 24 * time.Hour)
@@ -136,7 +136,7 @@ func (f *fixture) removeDuringPause(pause func()) {
 	want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`) // it leaves alice's replacement text
 	pause()
 
-	want[admin.MessagesRemoved](f, 200, "POST", remove, `{"user_uri":["bob"],"remove":true}`)
+	want[adminapi.MessagesRemoved](f, 200, "POST", remove, `{"user_uri":["bob"],"remove":true}`)
 	erased, ok := f.last().Event.(*event.TextsErased)
 	if !ok || !slices.Equal(erased.Events, []event.Offset{replacement}) {
 		f.t.Errorf("the last event is %+v, want the erasure of the text of event %d", f.last().Event, replacement)

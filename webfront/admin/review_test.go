@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/webfront/admin"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 

@@ -9,13 +9,14 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -24,7 +25,7 @@ const holdsLeftForCases = 100
 
 func (a *API) reviewActionRoutes() []core.Route {
 	return []core.Route{
-		{Method: "POST", Path: "/review/items/{item}/hide", Right: roles.MessageHide, Out: MessagesRemoved{},
+		{Method: "POST", Path: "/review/items/{item}/hide", Right: roles.MessageHide, Out: adminapi.MessagesRemoved{},
 			Summary: "Hide the message of a review item from users, with all its versions and files",
 			Params:  []core.Param{core.WhatIf}, Handle: a.onItem(a.hideItem)},
 		{Method: "POST", Path: "/review/items/{item}/hold", Right: roles.HoldChange, Out: objects.Hold{},
@@ -58,7 +59,7 @@ func (a *API) onItem(
 			return err
 		}
 		if item.ActionWarning != "" {
-			w.Header().Add(WarningHeader, item.ActionWarning)
+			w.Header().Add(adminapi.WarningHeader, item.ActionWarning)
 		}
 		return act(w, r, origin, &item)
 	}

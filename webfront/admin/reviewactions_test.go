@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const heldAndReleased = "held by officer, released by boss"
@@ -45,7 +45,7 @@ func TestReviewHideAndHold(t *testing.T) {
 		s.refused(404, chat.CodeNotFound, "POST", path, "")
 		before := s.head()
 		preview := s.do("POST", path+"?what_if=true", "", s.officer...)
-		if !strings.Contains(preview.Header().Get(admin.WarningHeader), "reveal the reporter") || s.head() != before {
+		if !strings.Contains(preview.Header().Get(adminapi.WarningHeader), "reveal the reporter") || s.head() != before {
 			t.Errorf("the preview of %s: %v %s", action, preview.Header(), preview.Body)
 		}
 		for range 2 {

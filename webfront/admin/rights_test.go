@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 // issue gives an administrator a token and returns it.
@@ -23,7 +25,7 @@ func (f *fixture) issue(name string, with ...string) string {
 	if len(with) == 0 {
 		b = fmt.Sprintf(`{"admin":%q,"sha256":%q}`, name, hashOf(token))
 	}
-	want[admin.Token](f, 201, "POST", "/admin-tokens", b)
+	want[adminapi.Token](f, 201, "POST", "/admin-tokens", b)
 	return token
 }
 
@@ -58,7 +60,7 @@ func TestRights(t *testing.T) {
 			continue
 		}
 		ask := func(token string) *httptest.ResponseRecorder {
-			r := httptest.NewRequest(rt.Method, admin.Prefix+pathParam.ReplaceAllString(rt.Path, "x")+"?no_such_parameter=1", nil)
+			r := httptest.NewRequest(rt.Method, adminapi.Prefix+pathParam.ReplaceAllString(rt.Path, "x")+"?no_such_parameter=1", nil)
 			r.Header.Set("Authorization", "Bearer "+token)
 			w := httptest.NewRecorder()
 			f.api.ServeHTTP(w, r)
@@ -115,12 +117,12 @@ func TestRightsOfRequests(t *testing.T) {
 func TestTokens(t *testing.T) {
 	f := newFixture(t)
 	token := f.issue("ann", "auditor")
-	self := want[admin.Self](f, 200, "GET", "/self", "", as(token)...)
+	self := want[adminapi.Self](f, 200, "GET", "/self", "", as(token)...)
 	if self.Admin != "admin:ann" || fmt.Sprint(self.Roles) != "[auditor]" || len(self.May) == 0 {
 		t.Errorf("%+v", self)
 	}
 	want[[]objects.Room](f, 200, "GET", "/rooms", "", as(token)...)
-	all := want[[]admin.Token](f, 200, "GET", "/admin-tokens?admin=ann", "")
+	all := want[[]adminapi.Token](f, 200, "GET", "/admin-tokens?admin=ann", "")
 	if len(all) != 1 || all[0].Admin != "admin:ann" || all[0].Expired || all[0].IssuedBy != "admin:boss" {
 		t.Fatalf("%+v", all)
 	}
@@ -131,37 +133,37 @@ func TestTokens(t *testing.T) {
 		}
 	}
 	// Add and remove roles.
-	a := want[admin.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"add":["operator"]}}`)
+	a := want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"add":["operator"]}}`)
 	if fmt.Sprint(a.Roles) != "[auditor operator]" || a.Tokens != 1 {
 		t.Errorf("%+v", a)
 	}
-	want[admin.Admin](f, 200, "PATCH", "/admins/admin:ann", `{"roles":{"set":["operator"]}}`)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:ann", `{"roles":{"set":["operator"]}}`)
 	f.refused(403, chat.CodeForbidden, "GET", "/rooms", "", as(token)...)
 	f.refused(400, chat.CodeInvalid, "PATCH", "/admins/ann", `{"roles":{"add":["king"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/boss", `{"roles":{"set":["auditor"]}}`) // himself
-	if all := want[[]admin.Admin](f, 200, "GET", "/admins", ""); len(all) != 2 || !all[1].Configured || all[1].Roles[0] != "administrator" {
+	if all := want[[]adminapi.Admin](f, 200, "GET", "/admins", ""); len(all) != 2 || !all[1].Configured || all[1].Roles[0] != "administrator" {
 		t.Errorf("%+v", all)
 	}
 
 	// The tokens of a user are removed with the account.
 	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe"}`)
 	zoe := f.issue("zoe@contoso.test", "operator")
-	want[admin.Self](f, 200, "GET", "/self", "", as(zoe)...)
-	want[admin.Removed](f, 200, "DELETE", "/users/zoe", "")
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(zoe)...)
+	want[adminapi.Self](f, 200, "GET", "/self", "", as(zoe)...)
+	want[adminapi.Removed](f, 200, "DELETE", "/users/zoe", "")
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(zoe)...)
 
 	// It expires, or is revoked.
 	soon := f.pool.Now() + event.Time(20*time.Second)
 	short := "parley_short"
-	want[admin.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"expires":%q}`, hashOf(short), soon))
-	want[admin.Self](f, 200, "GET", "/self", "", as(short)...)
+	want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"expires":%q}`, hashOf(short), soon))
+	want[adminapi.Self](f, 200, "GET", "/self", "", as(short)...)
 	for f.pool.Now() < soon {
 		f.pool.Must(t, chat.Origin{By: "admin:boss", Trusted: true}, &chat.RecordRead{What: "log.read", Filter: fmt.Sprint(f.pool.Now())})
 	}
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(short)...)
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(short)...)
 	f.refused(400, chat.CodeInvalid, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"expires":%q}`, hashOf("x"), soon))
-	want[admin.Removed](f, 200, "DELETE", "/admin-tokens/"+string(all[0].Token), "")
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(token)...)
+	want[adminapi.Removed](f, 200, "DELETE", "/admin-tokens/"+string(all[0].Token), "")
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(token)...)
 
 	f.refused(409, chat.CodeConflict, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ben","sha256":%q}`, hashOf(short))) // somebody has it
 	f.refused(400, chat.CodeInvalid, "POST", "/admin-tokens", `{"admin":"ben","sha256":"abcd"}`)
@@ -173,9 +175,9 @@ func TestTokens(t *testing.T) {
 func TestTokenOnce(t *testing.T) {
 	f := newFixture(t)
 	b := fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"]}`, hashOf("x"))
-	one := want[admin.Token](f, 201, "POST", "/admin-tokens", b, admin.KeyHeader, "k")
+	one := want[adminapi.Token](f, 201, "POST", "/admin-tokens", b, adminapi.KeyHeader, "k")
 	head := f.head()
-	if two := want[admin.Token](f, 201, "POST", "/admin-tokens", b, admin.KeyHeader, "k"); two.Token != one.Token || f.head() != head {
+	if two := want[adminapi.Token](f, 201, "POST", "/admin-tokens", b, adminapi.KeyHeader, "k"); two.Token != one.Token || f.head() != head {
 		t.Errorf("%+v, then %+v", one, two)
 	}
 }
@@ -187,7 +189,7 @@ func TestReadsAreRecorded(t *testing.T) {
 	room := f.talk()
 	f.prover.feed(f)
 	token := f.issue("ann", "auditor")
-	want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
+	want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
 	want[any](f, 200, "PUT", "/holds/H", `{}`)
 	path := map[string]string{"GET /log/events": "/log/events?kind=posted", "GET /rooms/{room}/messages": "/rooms/Lobby/messages?filter=one",
 		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user", "GET /backup": "/backup?after=x",
@@ -303,7 +305,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 // A node that has not caught up only returns its own status, and accepts no tokens of the pool.
 func TestNotCurrent(t *testing.T) {
 	current := true
-	f := newFixture(t, func(o *admin.Options) { o.Current = func() bool { return current } })
+	f := newFixture(t, func(o *core.Options) { o.Current = func() bool { return current } })
 	f.town()
 	token := f.issue("ann", "administrator")
 	current = false
@@ -337,17 +339,17 @@ func TestNotCurrent(t *testing.T) {
 // An administrator with a credential in the configuration may do everything without roles in the pool. So removing the
 // last role must not be possible.
 func TestLastRoleOfAConfiguredAdministrator(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) {
-		o.Credentials = append(o.Credentials, admin.Credential{Name: "clerk", SHA256: hashOf("clerk's")})
+	f := newFixture(t, func(o *core.Options) {
+		o.Credentials = append(o.Credentials, core.Credential{Name: "clerk", SHA256: hashOf("clerk's")})
 	})
-	want[admin.Admin](f, 200, "PATCH", "/admins/clerk", `{"roles":{"set":["auditor"]}}`)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/clerk", `{"roles":{"set":["auditor"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/clerk", `{"roles":{"remove":["auditor"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/clerk", `{"roles":{"set":[]}}`)
-	if self := want[admin.Self](f, 200, "GET", "/self", "", as("clerk's")...); len(self.Roles) != 1 || self.Roles[0] != "auditor" {
+	if self := want[adminapi.Self](f, 200, "GET", "/self", "", as("clerk's")...); len(self.Roles) != 1 || self.Roles[0] != "auditor" {
 		t.Errorf("the roles are %v", self.Roles)
 	}
 	f.issue("ann", "auditor") // an administrator of the pool may lose the last role
-	if got := want[admin.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"remove":["auditor"]}}`); len(got.Roles) != 0 {
+	if got := want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"remove":["auditor"]}}`); len(got.Roles) != 0 {
 		t.Errorf("ann is %v", got.Roles)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
@@ -43,8 +42,8 @@ func TestSearchFindsMentionsByAllNamesOfAPerson(t *testing.T) {
 		f.finds(filter("sick NOT Jones"), mention)
 		f.finds(filter("kickback NEAR/5 cash"), disguised)
 		f.finds(filter(`/k\w+-b/`), disguised)
-		lines := streamed[admin.Message](f, "/rooms/Hall/messages"+filter("Miller"))
-		f.same("message get", joined(lines, func(m admin.Message) string { return m.Body }), mention)
+		lines := streamed[adminapi.Message](f, "/rooms/Hall/messages"+filter("Miller"))
+		f.same("message get", joined(lines, func(m adminapi.Message) string { return m.Body }), mention)
 	}
 }
 
@@ -66,7 +65,7 @@ func TestWhoSawThisKnowsWhatTheSearchFinds(t *testing.T) {
 	for purpose, words := range map[string]string{
 		"name": "Jones", "spelling": "kickback", "near": "kickback NEAR/1 Judy", "far": "kickback NEAR/0 Judy",
 	} {
-		streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)+"&purpose="+purpose)
+		streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter(words)+"&purpose="+purpose)
 	}
 	var purposes []string
 	for _, reader := range want[[]desk.Reader](p.fixture, 200, "GET", fmt.Sprint("/rooms/Desk/readers?id=", id), "") {
@@ -95,8 +94,8 @@ func TestPoliciesAndReviewersGetTheNamesOfMentionedPeople(t *testing.T) {
 func TestRemovalErasesASearchWithNearOnlyIfTheMessageHasBothSides(t *testing.T) {
 	p := newPlace(t, true)
 	id := p.say("alice", "a tulip for cash")
-	streamed[admin.FoundMessage](p.fixture, "/messages"+filter("rose NEAR/5 cash"))
-	streamed[admin.FoundMessage](p.fixture, "/messages"+filter("tulip NEAR/5 cash"))
+	streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter("rose NEAR/5 cash"))
+	streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter("tulip NEAR/5 cash"))
 	found := p.head()
 	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
 	p.erased(found)
@@ -113,7 +112,7 @@ func TestRemovalErasesEverySearchThatFoundTheMessage(t *testing.T) {
 		"kickback": 1, "brlbe": 1, "Jones": 1, `"Judy Miller"`: 1, "kickback AND Jones": 1,
 		"Baker": 0, "kickback Baker": 0, "kickback NEAR/1 Jones": 0,
 	} {
-		if got := streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)); len(got) != hits {
+		if got := streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter(words)); len(got) != hits {
 			t.Fatalf("%s finds %v", words, got)
 		}
 		if hits > 0 {

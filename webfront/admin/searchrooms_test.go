@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -49,7 +50,7 @@ func (f *fixture) lastScope() event.Disclosure {
 	return read.Scope()
 }
 
-func foundText(m admin.FoundMessage) string { return m.Text }
+func foundText(m adminapi.FoundMessage) string { return m.Text }
 
 func TestSearchWithRooms(t *testing.T) {
 	f, team := receivingAlice(t)
@@ -58,14 +59,14 @@ func TestSearchWithRooms(t *testing.T) {
 	f.same("one room", f.pages("user_uri=alice&with_rooms=true&room=Team"),
 		"deal asked; deal answered; lunch; deal done")
 	for _, options := range []string{"", "&case_sensitive=true"} {
-		lines := streamed[admin.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_rooms=true"+options)
-		slices.SortFunc(lines, func(x, y admin.FoundMessage) int { return int(x.Offset) - int(y.Offset) })
+		lines := streamed[adminapi.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_rooms=true"+options)
+		slices.SortFunc(lines, func(x, y adminapi.FoundMessage) int { return int(x.Offset) - int(y.Offset) })
 		f.same("lines"+options, joined(lines, foundText), all)
 		if scope := f.lastScope(); !slices.Contains(scope.Conversations, team) {
 			t.Errorf("the record lacks the room: %+v", scope)
 		}
 	}
-	if got := streamed[admin.Message](f, "/rooms/Team/messages?user_uri=alice&with_rooms=true"); len(got) != 4 {
+	if got := streamed[adminapi.Message](f, "/rooms/Team/messages?user_uri=alice&with_rooms=true"); len(got) != 4 {
 		t.Errorf("message get: %+v", got)
 	}
 	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?with_rooms=true", "")
@@ -79,7 +80,7 @@ func TestSearchWithRoomsLeavesOutTopics(t *testing.T) {
 	for people, hits := range map[string]int{"": 1, "&user_uri=alice&with_rooms=true": 0} {
 		query := "filter=zebra&all_texts=true" + people
 		page := want[[]desk.SearchHit](f, 200, "GET", "/messages/page?"+query, "")
-		if lines := streamed[admin.FoundMessage](f, "/messages?"+query); len(page) != hits || len(lines) != hits {
+		if lines := streamed[adminapi.FoundMessage](f, "/messages?"+query); len(page) != hits || len(lines) != hits {
 			t.Errorf("%s: %d hits and %d lines, want %d", query, len(page), len(lines), hits)
 		}
 	}
@@ -168,7 +169,7 @@ func TestFurtherPageOfASearchWithRoomsOnAnotherNode(t *testing.T) {
 	f.write(team, "bob", "news one")
 	f.write(team, "bob", "news two")
 	room, _ := f.pool.State().Room(team)
-	newest := streamed[admin.Message](f, fmt.Sprint("/rooms/Team/messages?id=", room.LastMessage))[0]
+	newest := streamed[adminapi.Message](f, fmt.Sprint("/rooms/Team/messages?id=", room.LastMessage))[0]
 	next := want[[]desk.SearchHit](f, 200, "GET", fmt.Sprint("/messages/page?", query, "&after=", newest.Offset), "")
 	f.same("the second page", joined(next, hitText), "news one")
 }

@@ -24,7 +24,7 @@ func warnOfDoubtfulSearches(w http.ResponseWriter, searches []event.Offset) {
 	const text = "records of searches that keep their words because they may match only by chance: %d " +
 		"(newest offsets: %s). Read one with `parley log dump --from OFFSET --to OFFSET`, " +
 		"and erase its words with `parley message erase-search --offset OFFSET`"
-	w.Header().Add(WarningHeader, fmt.Sprintf(text, len(searches), newestOffsets(searches)))
+	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(text, len(searches), newestOffsets(searches)))
 }
 
 // warnOfProtectedSearches names the searches whose words a removal may not erase yet.
@@ -38,7 +38,7 @@ func warnOfProtectedSearches(w http.ResponseWriter, s *chat.State, protection st
 	}
 	const text = "records of searches and reads that keep their words because %s covers them: %d " +
 		"(newest offsets: %s). Once nothing protects them, %s"
-	w.Header().Add(WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches), next))
+	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches), next))
 }
 
 // newestOffsets lists as many searches as one request can erase.

@@ -10,7 +10,6 @@ import (
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const eraseSearches = "/searches/erase"
@@ -47,7 +46,7 @@ func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 	}
 	const inDesk = "/rooms/Desk/messages?"
 	read := func(path string) event.Offset {
-		streamed[admin.FoundMessage](p.fixture, path+"&filter=euros")
+		streamed[adminapi.FoundMessage](p.fixture, path+"&filter=euros")
 		return p.head()
 	}
 	gone := []event.Offset{finding(removed), read(inDesk + "user_uri=alice"), p.search("bob", "100000 typo")}
@@ -61,10 +60,10 @@ func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 	p.erased(gone...)
 
 	later := p.get("4711")
-	want[admin.WhatIf](p.fixture, 200, "POST", eraseSearches+"?what_if=true", offsetsBody(earlier))
+	want[adminapi.WhatIf](p.fixture, 200, "POST", eraseSearches+"?what_if=true", offsetsBody(earlier))
 	for range 2 {
 		want[adminapi.SearchesErased](p.fixture, 200, "POST", eraseSearches, offsetsBody(later, short, later),
-			admin.KeyHeader, "once")
+			adminapi.KeyHeader, "once")
 	}
 	p.erased(append(gone, short, later)...)
 	listsOneErasure(t, p.fixture, "Erased the search words of 2 events")
@@ -95,7 +94,7 @@ func TestErasingSearchesNeedsApproval(t *testing.T) {
 	hasAll(t, fmt.Sprint(request.What), fmt.Sprintf("search words in the events [%d]", search))
 	overtaken := p.asks("POST", eraseSearches+"?reason=asked", offsetsBody(moved.search("bob", "pin")))
 	p.erased()
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 
 	want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Moved", `{"category":"Of Held"}`)
 	hasAll(t, p.refused(409, chat.CodeConflict, "POST", approval(overtaken), "{}", second...).Rule, chat.RuleHold)

@@ -11,10 +11,12 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // chatter makes the room Lobby with a message each of alice, bob and carol, and a second room.
@@ -101,7 +103,7 @@ func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	}
 	const remove = "/rooms/Lobby/messages/remove"
 	f.refused(400, chat.CodeInvalid, "POST", remove, `{"end_date":"1970-01-01T00:00:00Z"}`)
-	if got := want[admin.MessagesRemoved](f, 200, "POST", remove+"?reason=", `{"remove":true}`); got.Messages != 3 {
+	if got := want[adminapi.MessagesRemoved](f, 200, "POST", remove+"?reason=", `{"remove":true}`); got.Messages != 3 {
 		t.Errorf("%d of 3 messages were left", got.Messages)
 	}
 }
@@ -115,7 +117,7 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		refused = 0
 	)
 	var f *fixture
-	f = newFixture(t, func(o *admin.Options) {
+	f = newFixture(t, func(o *core.Options) {
 		o.Visitor = func(*http.Request) (event.Principal, *chat.State, bool) {
 			return event.UserPrincipal("alice@contoso.test"), f.pool.State(), true
 		}
@@ -149,13 +151,13 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 			continue
 		}
 		w := f.do("POST", remove, body, c.header...)
-		var got admin.WhatIf
+		var got adminapi.WhatIf
 		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != 200 || *got.Messages != c.messages {
 			t.Errorf("%s: %d %s, want %d messages", body, w.Code, w.Body, c.messages)
 		}
-		warned := strings.Contains(w.Header().Get(admin.WarningHeader), "all messages of the room")
+		warned := strings.Contains(w.Header().Get(adminapi.WarningHeader), "all messages of the room")
 		if warned != (c.messages == 3 && c.header == nil) {
-			t.Errorf("%s warns %q", body, w.Header().Values(admin.WarningHeader))
+			t.Errorf("%s warns %q", body, w.Header().Values(adminapi.WarningHeader))
 		}
 	}
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":1}`)
@@ -188,7 +190,7 @@ func TestRepeatedParametersAreNotDropped(t *testing.T) {
 		t.Errorf("%s rooms: %s", total, w.Body)
 	}
 	w = f.do("PATCH", "/rooms/Lobby", `{"members":{"add":["alice"],"add":["bob"]}}`)
-	if w.Code != 200 || !strings.Contains(w.Header().Get(admin.WarningHeader), `"add" is given twice`) {
+	if w.Code != 200 || !strings.Contains(w.Header().Get(adminapi.WarningHeader), `"add" is given twice`) {
 		t.Errorf("a repeated field: %d %v", w.Code, w.Header())
 	}
 }
@@ -202,10 +204,10 @@ func TestRemovalOfSeveralIDsIsOneChange(t *testing.T) {
 		t.Errorf("a held message is removed: %s", w.Body)
 	}
 	const body = `{"remove":true,"id":3,"ids":[1,3]}`
-	if got := want[admin.WhatIf](f, 200, "POST", remove+"?what_if=true", body); *got.Messages != 2 {
+	if got := want[adminapi.WhatIf](f, 200, "POST", remove+"?what_if=true", body); *got.Messages != 2 {
 		t.Errorf("the preview counts %d messages", *got.Messages)
 	}
-	want[admin.MessagesRemoved](f, 200, "POST", remove, body)
+	want[adminapi.MessagesRemoved](f, 200, "POST", remove, body)
 	left := f.do("GET", "/rooms/Lobby/messages", "").Body.String()
 	if strings.Count(left, "hello") != 1 || !strings.Contains(left, "hello from bob") {
 		t.Errorf("left: %s", left)
@@ -220,10 +222,10 @@ func TestSignOutOfSeveralIDs(t *testing.T) {
 		want[map[string]any](f, 201, "POST", "/admin-tokens", body)
 	}
 	const path = "/users/alice/sign-ins"
-	all := want[[]admin.SignIn](f, 200, "GET", path, "")
+	all := want[[]adminapi.SignIn](f, 200, "GET", path, "")
 	f.refused(404, chat.CodeNotFound, "DELETE", path+"?id="+all[0].ID+"&id=typo", "")
-	want[admin.SignedOut](f, 200, "DELETE", path+"?id="+all[0].ID+"&id="+all[2].ID, "")
-	if left := want[[]admin.SignIn](f, 200, "GET", path, ""); len(left) != 1 || left[0].ID != all[1].ID {
+	want[adminapi.SignedOut](f, 200, "DELETE", path+"?id="+all[0].ID+"&id="+all[2].ID, "")
+	if left := want[[]adminapi.SignIn](f, 200, "GET", path, ""); len(left) != 1 || left[0].ID != all[1].ID {
 		t.Errorf("left: %+v", left)
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
 )
 
@@ -33,7 +33,7 @@ func (p *place) refuses(method, path, body string, words ...string) {
 
 func (p *place) hides(messages int, fields string) {
 	p.t.Helper()
-	if r := want[admin.MessagesRemoved](p.fixture, 200, "POST", "/rooms/"+p.name+rm, `{"hide":true`+fields+"}"); r.Messages != messages {
+	if r := want[adminapi.MessagesRemoved](p.fixture, 200, "POST", "/rooms/"+p.name+rm, `{"hide":true`+fields+"}"); r.Messages != messages {
 		p.t.Errorf("%s hides %d messages, want %d", fields, r.Messages, messages)
 	}
 }
@@ -42,7 +42,7 @@ func (p *place) hides(messages int, fields string) {
 func (p *place) shows(want string) {
 	p.t.Helper()
 	var all, users []string
-	for _, m := range streamed[admin.Message](p.fixture, "/rooms/"+p.name+"/messages") {
+	for _, m := range streamed[adminapi.Message](p.fixture, "/rooms/"+p.name+"/messages") {
 		all = append(all, map[bool]string{true: "-"}[m.Hidden]+m.Body)
 		if kept, _ := p.pool.History(p.t.Context(), p.id, m.ID, m.ID); len(kept) > 0 == m.Hidden {
 			users = append(users, m.Body)
@@ -87,7 +87,7 @@ func TestShortestRetention(t *testing.T) {
 		if !history { // the rules know only between which times such messages were posted
 			p.pool.Advance(6 * oneDay)
 		}
-		want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+		want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 		if _, err := p.pool.Log.Erase(t.Context(), p.head()); err != nil {
 			t.Fatal(err)
 		}
@@ -220,7 +220,7 @@ func TestSearchOfAllRoomsIsKept(t *testing.T) {
 			kept.keep(`"keep_at_least_days":30`)
 		}
 		search := func(words string) event.Offset {
-			streamed[admin.FoundMessage](free.fixture, "/messages?filter="+words)
+			streamed[adminapi.FoundMessage](free.fixture, "/messages?filter="+words)
 			return free.head()
 		}
 		kept.say("alice", "card 5500111122223333")
@@ -252,7 +252,7 @@ func TestShortestRetentionWarns(t *testing.T) {
 		{"PATCH", "/categories/Long", `{"description":"x"}`, ""},
 	} {
 		for _, query := range []string{"?what_if=true", ""} {
-			if got := p.do(c[0], c[1]+query, c[2]).Header().Get(admin.WarningHeader); !strings.Contains(got, c[3]) || c[3] == "" && got != "" {
+			if got := p.do(c[0], c[1]+query, c[2]).Header().Get(adminapi.WarningHeader); !strings.Contains(got, c[3]) || c[3] == "" && got != "" {
 				t.Errorf("%s%s %s warns %q, want %q", c[1], query, c[2], got, c[3])
 			}
 		}

@@ -17,7 +17,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/admin/internal/invite"
 	"parley/webfront/internal/tickets"
 )
@@ -25,17 +25,17 @@ import (
 func (a *API) signInRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/users/{user}/sign-ins", Right: roles.UserRead, Summary: "Sign-ins, tokens and connections of a user, oldest first",
-			Out: []SignIn{}, Params: []core.Param{core.PoolParam}, Handle: a.signIns},
+			Out: []adminapi.SignIn{}, Params: []core.Param{core.PoolParam}, Handle: a.signIns},
 		{Method: "DELETE", Path: "/users/{user}/sign-ins", Right: roles.UserChange, Summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
-			Out: SignedOut{}, Handle: a.signOut,
+			Out: adminapi.SignedOut{}, Handle: a.signOut,
 			Params: []core.Param{{Name: "id", Many: true, Doc: "only these"}, core.WhatIf}},
-		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: SignedOutAll{},
+		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: adminapi.SignedOutAll{},
 			Params:  []core.Param{core.WhatIf},
 			Summary: "End the sign-ins, tokens and connections of all users", Handle: a.signOutAll},
 		{Method: "DELETE", Path: "/users/{user}/binding", Right: roles.UserChange, Summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
-			Out: Unbound{}, Params: []core.Param{core.WhatIf}, Handle: a.unbind},
+			Out: adminapi.Unbound{}, Params: []core.Param{core.WhatIf}, Handle: a.unbind},
 		{Method: "POST", Path: "/users/{user}/password-link", Right: roles.UserChange, In: struct{}{},
-			Out: PasswordLink{}, Handle: a.passwordLink,
+			Out: adminapi.PasswordLink{}, Handle: a.passwordLink,
 			Params:  []core.Param{{Name: "mail", Kind: "boolean", Doc: "also send the link by mail"}, core.WhatIf},
 			Summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
 		invite.Route(a.core),
@@ -57,7 +57,7 @@ func (a *API) signInRoutes() []core.Route {
 			Handle:  core.Show(a.singleSignOn),
 			Summary: "Accounts and sign-ins that the single sign-on provider cannot end, and people with two accounts"},
 		{Method: "GET", Path: "/bot-tokens", Right: roles.UserRead, Summary: "Tokens with which programs use a room in the name of a user, by user",
-			Out: []BotToken{}, Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, core.ResultSize, core.Skip}, Handle: a.botTokens},
+			Out: []adminapi.BotToken{}, Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, core.ResultSize, core.Skip}, Handle: a.botTokens},
 	}
 }
 
@@ -76,8 +76,8 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := []SignIn{}
-	add := func(x SignIn, expires event.Time) {
+	out := []adminapi.SignIn{}
+	add := func(x adminapi.SignIn, expires event.Time) {
 		if expires != 0 {
 			x.Expires = expires.String()
 		}
@@ -87,7 +87,7 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 	}
 	for x := range s.SignIns(user) {
 		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
-		add(SignIn{ID: string(x.SignIn), Door: x.Door, Scheme: x.Scheme, Address: x.Address, Client: x.Client, Endpoint: x.Endpoint, Node: x.Node,
+		add(adminapi.SignIn{ID: string(x.SignIn), Door: x.Door, Scheme: x.Scheme, Address: x.Address, Client: x.Client, Endpoint: x.Endpoint, Node: x.Node,
 			Since: x.Since.String(), Room: cmp.Or(room, string(roomID))}, x.Expires)
 	}
 	for t := range s.AdminTokens() {
@@ -95,10 +95,10 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 			t.Description = ""
 		}
 		if t.Admin == user {
-			add(SignIn{ID: string(t.ID), Door: event.DoorAdmin, Client: t.Description, Since: t.Issued.String()}, t.Expires)
+			add(adminapi.SignIn{ID: string(t.ID), Door: event.DoorAdmin, Client: t.Description, Since: t.Issued.String()}, t.Expires)
 		}
 	}
-	slices.SortStableFunc(out, func(x, y SignIn) int { return cmp.Compare(x.Since, y.Since) })
+	slices.SortStableFunc(out, func(x, y adminapi.SignIn) int { return cmp.Compare(x.Since, y.Since) })
 	return answer.JSON(w, http.StatusOK, out)
 }
 
@@ -124,7 +124,7 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 		ended = "all sign-ins and tokens, but no SIP connections (for these, upgrade all nodes or disable the account)"
 	}
 	return a.core.Submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: ended, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.SignedOut{User: user, Ended: ended, Offset: out.Offset})
 	})
 }
 
@@ -154,12 +154,12 @@ func (a *API) signOutSeveral(w http.ResponseWriter, r *http.Request, user event.
 			return err
 		}
 	}
-	var done SignedOutAll
+	var done adminapi.SignedOutAll
 	if err := a.signOutEach(r.Context(), requests, &done); err != nil {
 		return fmt.Errorf("only %d of the sign-ins were ended; list them to see which remain: %w", done.Users, err)
 	}
 	a.core.Confirmed(r.Context(), w, done.Offset)
-	return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: "sign-ins " + listed, Offset: done.Offset})
+	return answer.JSON(w, http.StatusOK, adminapi.SignedOut{User: user, Ended: "sign-ins " + listed, Offset: done.Offset})
 }
 
 // signOutsAtOnce is how many commands of signOutAll are in flight, so that they share commits.
@@ -184,7 +184,7 @@ func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 	if core.AsksWhatIf(r) {
 		return a.core.Foresee(r.Context(), w, append(others, own...)...)
 	}
-	var done SignedOutAll
+	var done adminapi.SignedOutAll
 	for _, requests := range [][]chat.Request{others, own} { // the caller's own sign-in must last until the end
 		if err := a.signOutEach(r.Context(), requests, &done); err != nil {
 			return fmt.Errorf("only %d accounts were signed out; run the command again: %w", done.Users, err)
@@ -195,7 +195,7 @@ func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 }
 
 // signOutEach submits SignOut commands, and counts them in done.
-func (a *API) signOutEach(ctx context.Context, requests []chat.Request, done *SignedOutAll) error {
+func (a *API) signOutEach(ctx context.Context, requests []chat.Request, done *adminapi.SignedOutAll) error {
 	var counting panics.PlainMutex
 	group, ctx := panics.NewGroup(ctx, signOutsAtOnce)
 	for _, request := range requests {
@@ -230,7 +230,7 @@ func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.core.Submit(w, r, o, &chat.UnbindAccount{User: user}, func(out chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, Unbound{User: user, Offset: out.Offset})
+		return answer.JSON(w, http.StatusOK, adminapi.Unbound{User: user, Offset: out.Offset})
 	})
 }
 
@@ -273,7 +273,7 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	o.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	err = a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		t.At = out.Offset
-		made := PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
+		made := adminapi.PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
 		if mailTo != "" {
 			to := a.core.MailRecipient(r, user, mailTo)
 			to.GuestUntil = u.Info.GuestUntil
@@ -298,11 +298,11 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) botTokens(w http.ResponseWriter, r *http.Request) error {
 	s, now, filter := a.Pool.State(), a.Now(), r.URL.Query().Get("filter")
-	out := []BotToken{}
+	out := []adminapi.BotToken{}
 	for x := range s.BotTokens() {
 		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
 		if !x.Expired(now) && objects.HasWords(filter, string(x.User)+"\n"+room) {
-			out = append(out, BotToken{User: x.User, ID: string(x.SignIn), Room: room, RoomID: roomID,
+			out = append(out, adminapi.BotToken{User: x.User, ID: string(x.SignIn), Room: room, RoomID: roomID,
 				Since: x.Since.String(), Address: x.Address, Client: x.Client})
 		}
 	}

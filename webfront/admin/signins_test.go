@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -38,15 +38,15 @@ func TestSignOutAll(t *testing.T) {
 	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe"}`)
 	token := f.issue("zoe@contoso.test", "administrator")
 	f.refused(403, chat.CodeForbidden, "DELETE", "/sign-ins", "", as(f.issue("ann", "user-administrator"))...)
-	want[admin.WhatIf](f, 200, "DELETE", "/sign-ins?what_if=true", "")
+	want[adminapi.WhatIf](f, 200, "DELETE", "/sign-ins?what_if=true", "")
 	if got := signedIn(); got != others {
 		t.Fatalf("%d sign-ins are left after a refusal and a preview, want %d", got, others)
 	}
-	done := want[admin.SignedOutAll](f, 200, "DELETE", "/sign-ins", "", as(token)...)
+	done := want[adminapi.SignedOutAll](f, 200, "DELETE", "/sign-ins", "", as(token)...)
 	if left := signedIn(); left != 0 || done.Users <= others {
 		t.Errorf("%d accounts were signed out, and %d sign-ins are left", done.Users, left)
 	}
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(token)...)
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(token)...)
 }
 
 // The sign-ins of all doors are listed, and end one by one or together.
@@ -59,7 +59,7 @@ func TestSignIns(t *testing.T) {
 	f.pool.Must(t, o, &chat.SignIn{ID: chat.SignInIDOf(3), Door: event.DoorPage, SHA256: make([]byte, 32), Expires: 1})
 	token, helper := f.issue("zoe@contoso.test", "operator"), f.issue("ann", "user-administrator")
 	doors := func() (out []event.Door) {
-		for _, x := range want[[]admin.SignIn](f, 200, "GET", "/users/zoe/sign-ins", "", as(helper)...) {
+		for _, x := range want[[]adminapi.SignIn](f, 200, "GET", "/users/zoe/sign-ins", "", as(helper)...) {
 			out = append(out, x.Door)
 		}
 		return out
@@ -79,15 +79,15 @@ func TestSignIns(t *testing.T) {
 	if u := want[objects.User](f, 200, "GET", "/users/zoe", ""); u.OIDCIssuer != "https://login.test" || u.OIDCSubject != "7" {
 		t.Errorf("bound: %+v", u)
 	}
-	want[admin.Unbound](f, 200, "DELETE", "/users/zoe/binding", "")
+	want[adminapi.Unbound](f, 200, "DELETE", "/users/zoe/binding", "")
 	f.refused(404, chat.CodeNotFound, "DELETE", "/users/zoe/binding", "")
-	want[admin.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins?id="+string(chat.SignInIDOf(2)), "")
+	want[adminapi.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins?id="+string(chat.SignInIDOf(2)), "")
 	if got := fmt.Sprint(doors()); got != "[admin]" {
 		t.Errorf("left: %s", got)
 	}
-	want[admin.Self](f, 200, "GET", "/self", "", as(token)...)
-	want[admin.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins", "")
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(token)...)
+	want[adminapi.Self](f, 200, "GET", "/self", "", as(token)...)
+	want[adminapi.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins", "")
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(token)...)
 	if dump := f.do("GET", "/log/events?user=zoe", "").Body.String(); strings.Count(dump, `"kind":"signed_in"`) != 3 || strings.Count(dump, `"kind":"signed_out"`) != 3 {
 		t.Errorf("the log has of zoe:\n%s", dump)
 	}
@@ -121,7 +121,7 @@ func TestRefusedTokens(t *testing.T) {
 	f := newFixture(t)
 	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe"}`)
 	f.api.SignIns = signins.New("n1", later{f.pool}, slog.New(slog.DiscardHandler))
-	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as("parley_guess")...)
+	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as("parley_guess")...)
 	f.api.SignIns.Refused(event.DoorSIP, event.CauseWrong, zoe, "192.0.2.9:5060")
 	f.api.SignIns.Flush(t.Context())
 	dump := f.do("GET", "/log/events?user=zoe&kind=sign_ins_refused", "").Body.String()

@@ -24,7 +24,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // traceAgainAfter is the pause before a node that does not trace is asked again.
@@ -212,7 +212,7 @@ func (a *API) traceForPeer(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Trace implements Options.RemoteTrace.
-func (n *Nodes) Trace(ctx context.Context, m Member, r siptrace.NodeRequest, emit func(siptrace.Record) error) error {
+func (n *Nodes) Trace(ctx context.Context, m adminapi.Member, r siptrace.NodeRequest, emit func(siptrace.Record) error) error {
 	const patience = 2 * siptrace.AliveEvery
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -222,7 +222,7 @@ func (n *Nodes) Trace(ctx context.Context, m Member, r siptrace.NodeRequest, emi
 	if err != nil {
 		return err
 	}
-	u := url.URL{Scheme: "https", Host: m.HTTPS, Path: Prefix + "/node/sip-trace"}
+	u := url.URL{Scheme: "https", Host: m.HTTPS, Path: adminapi.Prefix + "/node/sip-trace"}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body))
 	if err != nil {
 		return err

@@ -9,15 +9,16 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // tracing returns a fixture whose node n1 traces with a function.
 func tracing(t *testing.T, source func(siptrace.NodeRequest, func(siptrace.Record) error) error) *fixture {
-	return newFixture(t, func(o *admin.Options) {
+	return newFixture(t, func(o *core.Options) {
 		o.Trace = func(_ context.Context, r siptrace.NodeRequest, emit func(siptrace.Record) error) error {
 			return source(r, emit)
 		}
@@ -85,7 +86,7 @@ func TestTraceNamesAndRetriesALostNode(t *testing.T) {
 func TestTraceEndsWithTheRight(t *testing.T) {
 	var f *fixture
 	f = tracing(t, func(_ siptrace.NodeRequest, emit func(siptrace.Record) error) error {
-		issued := want[[]admin.Token](f, 200, "GET", "/admin-tokens?admin=otto", "")
+		issued := want[[]adminapi.Token](f, 200, "GET", "/admin-tokens?admin=otto", "")
 		f.do("DELETE", "/admin-tokens/"+string(issued[0].Token), "")
 		return emit(siptrace.Record{Node: "n1", Kind: siptrace.Sent, Text: "too late"})
 	})

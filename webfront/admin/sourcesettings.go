@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/base/ldapconn"
 	"parley/internal/text/userinput"
@@ -22,7 +23,7 @@ import (
 // defaultEvery is the time between syncs in seconds.
 const defaultEvery = 300
 
-func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c *DirectoryChange) error {
+func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.DirectoryChange) error {
 	if a.Directories == nil || a.Vault == nil {
 		return chat.Refuse(chat.CodeUnsupported,
 			"this node cannot keep the password of a directory: it needs signing_key in its configuration")
@@ -66,7 +67,7 @@ func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 }
 
 // bindPassword returns the password in the request, or else the stored one. A stored password goes to no new server.
-func (a *API) bindPassword(c *DirectoryChange, info *event.DirectoryInfo, old *chat.Source) (string, error) {
+func (a *API) bindPassword(c *adminapi.DirectoryChange, info *event.DirectoryInfo, old *chat.Source) (string, error) {
 	if c.Password != nil {
 		if size := len(*c.Password); size > objects.MaxPassword {
 			return "", chat.Refuse(chat.CodeInvalid,
@@ -103,13 +104,13 @@ func (a *API) tryServers(ctx context.Context, w http.ResponseWriter, info event.
 		return errors.New(strings.Join(silent, "; "))
 	}
 	for _, failure := range silent {
-		w.Header().Add(WarningHeader, "one server could not be checked: "+failure)
+		w.Header().Add(adminapi.WarningHeader, "one server could not be checked: "+failure)
 	}
 	return nil
 }
 
 // applyDirectoryChange returns the changed settings, if they are complete and well-formed.
-func applyDirectoryChange(c *DirectoryChange, info event.DirectoryInfo) (event.DirectoryInfo, error) {
+func applyDirectoryChange(c *adminapi.DirectoryChange, info event.DirectoryInfo) (event.DirectoryInfo, error) {
 	objects.Set(&info.URL, c.URL)
 	objects.Set(&info.BindDN, c.BindDN)
 	objects.Set(&info.Base, c.Base)

@@ -7,16 +7,17 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/ldapconn"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 // namedServers are LDAP servers that behave as their names say.
-type namedServers struct{ admin.Directories }
+type namedServers struct{ adminapi.Directories }
 
 func (namedServers) Try(_ context.Context, info *event.DirectoryInfo, password string) error {
 	if info.Filter != "" && password == "rotated" {
@@ -31,7 +32,7 @@ func (namedServers) Try(_ context.Context, info *event.DirectoryInfo, password s
 	return nil
 }
 
-func (namedServers) Runs() map[string]admin.LastRuns { return nil }
+func (namedServers) Runs() map[string]adminapi.LastRuns { return nil }
 
 func (namedServers) Hear(context.Context) {}
 
@@ -40,7 +41,7 @@ func withDirectories(t *testing.T, pool *admintest.Pool) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return fixtureOf(t, pool, func(o *admin.Options) { o.Vault, o.Directories = vault, namedServers{} })
+	return fixtureOf(t, pool, func(o *core.Options) { o.Vault, o.Directories = vault, namedServers{} })
 }
 
 func settings(url, filter string) string {
@@ -63,17 +64,17 @@ func TestDirectoryServersAndFilter(t *testing.T) {
 	}
 
 	w := f.do("PUT", path, settings(" ldaps://down, ldaps://dc1\nldaps://dc1", " department=Sales "))
-	if warning := w.Header().Get(admin.WarningHeader); w.Code != 200 || !strings.Contains(warning, "ldaps://down") {
+	if warning := w.Header().Get(adminapi.WarningHeader); w.Code != 200 || !strings.Contains(warning, "ldaps://down") {
 		t.Errorf("one of two servers is down: %d, warning %q", w.Code, warning)
 	}
-	d := want[admin.Directory](f, 200, "GET", path, "")
+	d := want[adminapi.Directory](f, 200, "GET", path, "")
 	if d.URL != "ldaps://down ldaps://dc1" || d.Filter != "(department=Sales)" {
 		t.Errorf("%+v", d)
 	}
-	want[admin.Directory](f, 200, "PUT", path, `{"password":"rotated"}`)
+	want[adminapi.Directory](f, 200, "PUT", path, `{"password":"rotated"}`)
 	// The stored password goes to no new server.
 	f.refused(400, chat.CodeInvalid, "PUT", path, `{"url":"ldaps://down ldaps://dc1 ldaps://dc2"}`)
-	if d = want[admin.Directory](f, 200, "PUT", path, `{"filter":""}`); d.Filter != "" {
+	if d = want[adminapi.Directory](f, 200, "PUT", path, `{"filter":""}`); d.Filter != "" {
 		t.Errorf("the filter is still %q", d.Filter)
 	}
 }
@@ -89,10 +90,10 @@ func TestNewDirectorySettingsWaitForTheUpgrade(t *testing.T) {
 }
 
 // Sync fails with a report, so the answer has begun when its refusal is sent.
-func (namedServers) Sync(context.Context, string, chat.Origin, admin.SyncDirectory, bool, func(string, int),
-) (admin.DirectoryRun, error) {
+func (namedServers) Sync(context.Context, string, chat.Origin, adminapi.SyncDirectory, bool, func(string, int),
+) (adminapi.DirectoryRun, error) {
 	refusal := chat.Refuse(chat.CodeConflict, "the last administrator stays").Breaks(chat.RuleLastAdministrator, "")
-	return admin.DirectoryRun{Failure: refusal.Text}, refusal
+	return adminapi.DirectoryRun{Failure: refusal.Text}, refusal
 }
 
 func TestRefusalThatEndsASyncIsRecorded(t *testing.T) {

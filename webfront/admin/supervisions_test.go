@@ -14,7 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // supervised is a pool in which carol reviews all that alice writes. The Lobby has three earlier messages.
@@ -29,7 +29,7 @@ func newSupervised(t *testing.T) *supervised {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &supervised{fixture: newFixture(t, func(o *admin.Options) { o.Vault = vault })}
+	s := &supervised{fixture: newFixture(t, func(o *core.Options) { o.Vault = vault })}
 	s.api.Threads = s.pool
 	s.lobby = s.talk()
 	s.carol = as(s.issue("carol@contoso.test", "reviewer"))

@@ -1,7 +1,9 @@
 package admin
 
+import "parley/internal/admin/adminapi"
+
 // failedSync is the line before the problem that ends a failed sync. To older programs it is a line of progress.
 type failedSync struct {
-	ImportProgress
-	Result *DirectoryRun `json:"result"`
+	adminapi.ImportProgress
+	Result *adminapi.DirectoryRun `json:"result"`
 }

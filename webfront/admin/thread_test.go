@@ -8,7 +8,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -16,7 +16,7 @@ import (
 func TestDeskThread(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	f = fixtureOf(t, f.pool, func(o *admin.Options) { o.Threads = f.pool })
+	f = fixtureOf(t, f.pool, func(o *core.Options) { o.Threads = f.pool })
 	hall := f.place("Hall", true)
 	reply := func(to uint64, text string) uint64 {
 		post := &chat.Post{Room: hall.id, Text: text, Traits: event.Traits{ReplyTo: to}}

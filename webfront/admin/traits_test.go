@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/traits"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // Administrators see each trait of a message wherever they see its text, also in a pool that has imported it.
@@ -41,7 +41,7 @@ func TestTraitsReachAdministrators(t *testing.T) {
 
 	to := newFixture(t)
 	to.pool.Advance(time.Hour)
-	want[transfer.Result](to, 200, "POST", "/data/import", from.do("GET", "/data/export", "").Body.String())
+	want[exportformat.Result](to, 200, "POST", "/data/import", from.do("GET", "/data/export", "").Body.String())
 	check(to, "after an import, ", text, traits.Sample())
 
 	for kind, f := range map[string]*fixture{"posted": from, "message_imported": to} {

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"parley/compliance/proof"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/core"
 )
 
 // reachWithin is how long a node waits for events that a checkpoint says exist.
@@ -16,13 +18,13 @@ const reachWithin = 5 * time.Second
 
 // Trees returns a tree for each size, computed from the events of a log that ends at head. It is also used for stopped
 // directories.
-func Trees(ctx context.Context, l Log, head event.Offset, sizes []int64) ([]Tree, error) {
+func Trees(ctx context.Context, l core.Log, head event.Offset, sizes []int64) ([]adminapi.Tree, error) {
 	sizes = slices.Compact(slices.Sorted(slices.Values(sizes)))
-	out := make([]Tree, 0, len(sizes))
+	out := make([]adminapi.Tree, 0, len(sizes))
 	var f proof.Frontier
 	for _, size := range sizes {
 		if uint64(size) > uint64(head) {
-			out = append(out, Tree{Size: size})
+			out = append(out, adminapi.Tree{Size: size})
 			continue
 		}
 		for f.Size() < size {
@@ -41,7 +43,7 @@ func Trees(ctx context.Context, l Log, head event.Offset, sizes []int64) ([]Tree
 				f.Append(run[i].RecordHash())
 			}
 		}
-		out = append(out, Tree{Size: size, Root: f.Root().String()})
+		out = append(out, adminapi.Tree{Size: size, Root: f.Root().String()})
 	}
 	return out, nil
 }

@@ -6,13 +6,13 @@ import (
 	"parley/internal/front/admission"
 	"parley/internal/front/admission/admissiontest"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // A busy node refuses imports and reads before it stores anything, and goes on taking changes.
 func TestBusy(t *testing.T) {
 	node := admissiontest.New(t)
-	f := newFixture(t, func(o *admin.Options) { o.Admission = node.Queue })
+	f := newFixture(t, func(o *core.Options) { o.Admission = node.Queue })
 	node.Stall(admission.Search, admission.Import)
 	f.town()
 	before := f.head()

@@ -4,18 +4,19 @@ import (
 	"context"
 	"net/http"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/upgrade"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) upgradeRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/upgrade", Right: roles.PoolRead, Out: Upgrade{}, Handle: a.getUpgrade,
+		{Method: "GET", Path: "/upgrade", Right: roles.PoolRead, Out: adminapi.Upgrade{}, Handle: a.getUpgrade,
 			Summary: "Whether the upgrade is finished, what prevents that, and whose access it has widened"},
-		{Method: "POST", Path: "/upgrade/finish", Right: roles.PoolChange, Out: Upgrade{},
+		{Method: "POST", Path: "/upgrade/finish", Right: roles.PoolChange, Out: adminapi.Upgrade{},
 			Params:  []core.Param{core.WhatIf},
 			Handle:  a.finishUpgrade,
 			Summary: "Make the pool write the newest format; afterwards no node can go back to an earlier release"},
@@ -23,7 +24,7 @@ func (a *API) upgradeRoutes() []core.Route {
 }
 
 func (a *API) getUpgrade(w http.ResponseWriter, r *http.Request) error {
-	var nodes []NodeStatus
+	var nodes []adminapi.NodeStatus
 	if !usesNewestFormat(a.Pool.State()) {
 		nodes = a.statuses(r.Context())
 	}
@@ -41,7 +42,7 @@ func (a *API) finishUpgrade(w http.ResponseWriter, r *http.Request) error {
 	}
 	if s := a.Pool.State(); !usesNewestFormat(s) {
 		// The log learns only after some seconds that a node is down, so the nodes are asked too.
-		if obstacles := UpgradeObstacles(a.statuses(r.Context())); len(obstacles) > 0 {
+		if obstacles := adminapi.UpgradeObstacles(a.statuses(r.Context())); len(obstacles) > 0 {
 			return chat.RefuseUpgrade(obstacles)
 		}
 	}
@@ -55,12 +56,12 @@ func (a *API) finishUpgrade(w http.ResponseWriter, r *http.Request) error {
 func usesNewestFormat(s *chat.State) bool { return s.Format() == chat.NewestFormat() }
 
 // upgradeStatus needs nodes, the status of all members, only while the upgrade is not finished.
-func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []NodeStatus) (Upgrade, error) {
+func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []adminapi.NodeStatus) (adminapi.Upgrade, error) {
 	s := a.Pool.State()
-	u := Upgrade{Format: s.Format(), NewestFormat: chat.NewestFormat(), Finished: usesNewestFormat(s),
+	u := adminapi.Upgrade{Format: s.Format(), NewestFormat: chat.NewestFormat(), Finished: usesNewestFormat(s),
 		OldestRelease: chat.NewestFormat(), Obstacles: []string{}, Widened: []upgrade.Account{}}
 	if !u.Finished {
-		u.Obstacles = UpgradeObstacles(nodes)
+		u.Obstacles = adminapi.UpgradeObstacles(nodes)
 	}
 	if l, ok := a.Log.(upgrade.Log); ok { // otherwise no way back is promised
 		var err error
@@ -77,10 +78,10 @@ func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []NodeStat
 }
 
 // upgradeFindings returns the console's findings about the upgrade.
-func (a *API) upgradeFindings(r *http.Request, nodes []NodeStatus) []Finding {
+func (a *API) upgradeFindings(r *http.Request, nodes []adminapi.NodeStatus) []adminapi.Finding {
 	u, err := a.upgradeStatus(r.Context(), core.CallerOf(r), nodes)
 	if err != nil {
-		return []Finding{{Check: "upgrade", Text: err.Error()}}
+		return []adminapi.Finding{{Check: "upgrade", Text: err.Error()}}
 	}
 	return u.Findings()
 }

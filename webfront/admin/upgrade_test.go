@@ -9,11 +9,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 // upgrading is a pool of two nodes that began with release 0.2. n1 runs this version.
@@ -24,16 +25,16 @@ type upgrading struct {
 
 func newUpgrading(t *testing.T) *upgrading {
 	u := new(upgrading)
-	u.fixture = fixtureOf(t, admintest.NewBefore03(t, ""), func(o *admin.Options) {
-		o.Examine = func([]admin.NodeStatus, []admin.Machine, []admin.FeedStatus) []admin.Finding { return nil }
-		o.Remote = func(_ context.Context, _ admin.Member, at event.Offset) (admin.NodeStatus, error) {
+	u.fixture = fixtureOf(t, admintest.NewBefore03(t, ""), func(o *core.Options) {
+		o.Examine = func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding { return nil }
+		o.Remote = func(_ context.Context, _ adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {
 			if u.n2 == "" {
-				return admin.NodeStatus{}, errors.New("connection refused")
+				return adminapi.NodeStatus{}, errors.New("connection refused")
 			}
-			return admin.NodeStatus{Version: u.n2, Applied: at}, nil
+			return adminapi.NodeStatus{Version: u.n2, Applied: at}, nil
 		}
 	})
-	u.pool.Nodes = append(u.pool.Nodes, admin.Member{ID: "n2", HTTPS: "n2.test:15012", State: admin.StateVoter})
+	u.pool.Nodes = append(u.pool.Nodes, adminapi.Member{ID: "n2", HTTPS: "n2.test:15012", State: adminapi.StateVoter})
 	return u
 }
 
@@ -45,16 +46,16 @@ func (u *upgrading) startN2(version string) {
 		&chat.RaiseFormat{Members: []event.NodeID{"n1", "n2"}})
 }
 
-func (u *upgrading) status(header ...string) admin.Upgrade {
+func (u *upgrading) status(header ...string) adminapi.Upgrade {
 	u.t.Helper()
-	return want[admin.Upgrade](u.fixture, 200, "GET", "/upgrade", "", header...)
+	return want[adminapi.Upgrade](u.fixture, 200, "GET", "/upgrade", "", header...)
 }
 
 // toDo returns the findings of the console that need action.
 func (u *upgrading) toDo(header ...string) string {
 	u.t.Helper()
-	found := want[[]admin.Finding](u.fixture, 200, "GET", "/findings", "", header...)
-	return fmt.Sprint(slices.DeleteFunc(found, func(f admin.Finding) bool { return f.OK }))
+	found := want[[]adminapi.Finding](u.fixture, 200, "GET", "/findings", "", header...)
+	return fmt.Sprint(slices.DeleteFunc(found, func(f adminapi.Finding) bool { return f.OK }))
 }
 
 func TestFinishUpgrade(t *testing.T) {
@@ -81,20 +82,20 @@ func TestFinishUpgrade(t *testing.T) {
 
 	operator, auditor := as(u.issue("otto", "operator")), as(u.issue("ann", "auditor"))
 	u.refused(403, chat.CodeForbidden, "POST", "/upgrade/finish", "", auditor...)
-	if got := want[admin.WhatIf](u.fixture, 200, "POST", "/upgrade/finish?what_if=true", ""); len(got.Events) != 1 {
+	if got := want[adminapi.WhatIf](u.fixture, 200, "POST", "/upgrade/finish?what_if=true", ""); len(got.Events) != 1 {
 		t.Errorf("what if: %+v", got)
 	}
 	if got := u.toDo(); !strings.Contains(got, "back to release 0.3") || !strings.Contains(got, "pool upgrade finish") {
 		t.Errorf("the console does not remind: %s", got)
 	}
 
-	got := want[admin.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "", operator...)
+	got := want[adminapi.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "", operator...)
 	if !got.Finished || got.Format != "0.7" || got.OldestRelease != "0.7" || u.last().By != "admin:otto" {
 		t.Errorf("%+v after %+v", got, u.last())
 	}
 	u.n2 = ""
 	head := u.head()
-	want[admin.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "")
+	want[adminapi.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "")
 	if u.head() != head || u.toDo() != "[]" {
 		t.Errorf("a second run has written %d events; to do: %s", u.head()-head, u.toDo())
 	}
@@ -122,7 +123,7 @@ func TestWidenedAccess(t *testing.T) {
 	changeRoles := func(name, change string) {
 		t.Helper()
 		body := fmt.Sprintf(`{"roles":{%q:["auditor"]}}`, change)
-		want[admin.Admin](u.fixture, 200, "PATCH", "/admins/"+name+"@"+admintest.Domain, body)
+		want[adminapi.Admin](u.fixture, 200, "PATCH", "/admins/"+name+"@"+admintest.Domain, body)
 	}
 	issue := func(name string, expires event.Time) event.TokenID {
 		t.Helper()
@@ -145,7 +146,7 @@ func TestWidenedAccess(t *testing.T) {
 	changeRoles("late", "add")
 	changeRoles("confirmed", "remove")
 	changeRoles("confirmed", "add")
-	want[admin.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "")
+	want[adminapi.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "")
 	u.pool.Indexed(t)
 
 	const widened = "[{expired@contoso.test [auditor]} {revoked@contoso.test [auditor]}]"

@@ -7,14 +7,15 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
 	uploaded "parley/projections/files"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 	"parley/webfront/files"
 )
 
@@ -36,7 +37,7 @@ func withUploads(t *testing.T) *fixture {
 		t.Fatal(err)
 	}
 	service := files.New(files.Config{Index: index, Settled: settled, Store: store})
-	return fixtureOf(t, pool, func(o *admin.Options) { o.Files = service })
+	return fixtureOf(t, pool, func(o *core.Options) { o.Files = service })
 }
 
 func TestHeldUploadKeepsItsRoom(t *testing.T) {
@@ -52,9 +53,9 @@ func TestHeldUploadKeepsItsRoom(t *testing.T) {
 
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["bob"]}`)
 	for _, query := range []string{"?what_if=true", ""} {
-		problem := want[admin.Problem](f, 409, "DELETE", "/rooms/Hall"+query, "")
+		problem := want[adminapi.Problem](f, 409, "DELETE", "/rooms/Hall"+query, "")
 		hasAll(t, problem.Rule+" "+problem.Detail, chat.RuleHold, "never posted", `legal hold "H"`)
 	}
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["carol"]}`)
-	want[admin.Removed](f, 200, "DELETE", "/rooms/Hall", "")
+	want[adminapi.Removed](f, 200, "DELETE", "/rooms/Hall", "")
 }

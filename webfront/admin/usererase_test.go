@@ -19,7 +19,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/projections/history"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 func (f *fixture) eraseUser(user, query string) adminapi.UserErased {
@@ -174,7 +174,7 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 	p.has("hello")
 	p.erased()
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/matter", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/matter", "")
 	p.eraseUser("alice", "")
 	p.has()
 	p.erased(searched)
@@ -198,7 +198,7 @@ func TestRoomWithHiddenMessagesIsRemovedUnlessAHoldKeepsOne(t *testing.T) {
 	hidden.hides(1, fmt.Sprintf(`,"id":%d`, hidden.say("bob", "kept")))
 	quiet.say("bob", "kept")
 
-	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Erased", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Erased", "")
 	for _, room := range []string{"Hidden", "Quiet"} {
 		refusal := want[map[string]any](p.fixture, 409, "DELETE", "/rooms/"+room, "")
 		p.expectInAnswer(refusal, `message 1 is kept by legal hold "matter"`)
@@ -240,7 +240,7 @@ func TestUserEraseRevealsNoReview(t *testing.T) {
 		for _, kept := range p.eraseUser("alice", "?what_if=true").Stays {
 			answers = append(answers, fmt.Sprint(kept.Cause, kept.Count))
 		}
-		want[admin.Removed](p.fixture, 200, "DELETE", "/holds/probe", "")
+		want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/probe", "")
 		if job := p.leaderJob(); review {
 			p.runJob(job)
 			p.shows("-before -rude stop")
@@ -272,7 +272,7 @@ func TestUserEraseNeedsOneApproval(t *testing.T) {
 	p.say("alice", "later")
 	p.refused(403, chat.CodeForbidden, "POST", approval(request), "{}")
 	p.has("here", "later")
-	approved := want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	approved := want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 	p.expectInAnswer(approved.Erasure, "messages: 1", `legal hold "matter"`)
 	p.has("later")
 	release := p.asks("DELETE", "/holds/matter?reason=settled", "")
@@ -299,7 +299,7 @@ func TestUserEraseTakesSettingsThatWereCopiedBeforeTheApproval(t *testing.T) {
 	copies = append(copies, prefer("theme", event.Preferences{Theme: "dark"}), addSection("equities"))
 	want[any](p.fixture, 200, "PATCH", "/users/alicia", `{"address":"alice"}`) // or the request would lapse
 	alice = userOrigin("alice")
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 	sidebar, _ := p.pool.State().Sidebar(alice.By)
 	if words := p.pool.State().Preferences(alice.By).Words; len(words)+len(sidebar.Sections) > 0 {
 		t.Errorf("Alice still has %v and %v", words, sidebar.Sections)
@@ -319,7 +319,7 @@ func TestRenameDoesNotWidenARequestedUserErase(t *testing.T) {
 	request := p.asks("POST", "/users/alice/erase?reason=GDPR", "{}")
 	want[any](p.fixture, 200, "PATCH", "/users/alice", `{"address":"legacy"}`)
 	want[any](p.fixture, 200, "PATCH", "/users/legacy", `{"address":"alice"}`)
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 	p.has("by another")
 }
 
@@ -343,7 +343,7 @@ func TestUserEraseFollowsThePerson(t *testing.T) {
 }
 
 func TestUserEraseWaitsForTheDeletionGuard(t *testing.T) {
-	f := newFixture(t, func(o *admin.Options) { o.Deletion = objectingGuard{} })
+	f := newFixture(t, func(o *core.Options) { o.Deletion = objectingGuard{} })
 	f.town()
 	p := f.place("Desk", true)
 	p.say("alice", "a lost hold may cover this")
@@ -382,19 +382,19 @@ func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
 	onBlocked := p.closeWithNote(blocked, "tried 4000 1234 1234 1234")
 
 	body := fmt.Sprintf(`{"id":%d,"remove":true}`, id)
-	preview := want[admin.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", body)
+	preview := want[adminapi.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", body)
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/reporter", `{"user_uri":["bob"]}`)
 	if warnings := p.takes(1, rm, body); warnings != "" || len(preview.Events) != 1 {
 		t.Errorf("the removal reveals the report: %q, %v", warnings, preview.Events)
 	}
 	p.eraseLeftovers()
 	p.erased()
-	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/reporter", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/holds/reporter", "")
 	p.eraseLeftovers()
 	p.erased(quoting, report+1)
 	p.takes(0, rm, `{"user_uri":["bob"],"remove":true}`)
 	p.erased(quoting, report+1, blocked, onBlocked)
-	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 	p.erased(quoting, report+1, blocked, onBlocked, action)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -78,12 +79,12 @@ func TestEveryChangeThatOpensRoomsSaysSo(t *testing.T) {
 			if c.prepare != nil {
 				c.prepare(f)
 			}
-			opening := want[admin.WhatIf](f.fixture, 200, c.method, c.path+"?what_if=true", c.body).Opening
+			opening := want[adminapi.WhatIf](f.fixture, 200, c.method, c.path+"?what_if=true", c.body).Opening
 			if opening == nil || len(opening.People) != 1 || opening.People[0].Name != "Rita" {
 				t.Errorf("the preview has %+v", opening)
 			}
 			for _, query := range []string{"?what_if=true", ""} {
-				warnings := f.do(c.method, c.path+query, c.body).Header().Values(admin.WarningHeader)
+				warnings := f.do(c.method, c.path+query, c.body).Header().Values(adminapi.WarningHeader)
 				if !strings.Contains(strings.Join(warnings, "\n"), c.want) {
 					t.Errorf("%q warns %q, want %s", query, warnings, c.want)
 				}
@@ -95,7 +96,7 @@ func TestEveryChangeThatOpensRoomsSaysSo(t *testing.T) {
 		second := as(f.issue("second", "administrator"))
 		f.must("POST", "/approval-rule", "{}")
 		request := f.asks("DELETE", "/walls/deals?reason=announced", "")
-		warnings := f.do("POST", approval(request), "{}", second...).Header().Values(admin.WarningHeader)
+		warnings := f.do("POST", approval(request), "{}", second...).Header().Values(adminapi.WarningHeader)
 		hasAll(t, strings.Join(warnings, "\n"), gets+`"Oak"`)
 	})
 	t.Run("an import", func(t *testing.T) {
@@ -110,7 +111,7 @@ func TestEveryChangeThatOpensRoomsSaysSo(t *testing.T) {
 	t.Run("nobody leaves", func(t *testing.T) {
 		f := newDealFirm(t)
 		answer := f.do("PATCH", "/groups/Research", `{"members":{"add":["nick"]}}`)
-		f.is("warnings", answer.Header().Values(admin.WarningHeader), "[]")
+		f.is("warnings", answer.Header().Values(adminapi.WarningHeader), "[]")
 	})
 }
 
@@ -276,7 +277,7 @@ func TestWarningOfTheOnlyManagerDoesNotCountHiddenRooms(t *testing.T) {
 		if w.Code != 200 {
 			t.Fatalf("%d %s", w.Code, w.Body)
 		}
-		return strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+		return strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 	}
 	if got := warnings(f.neutral); !strings.Contains(got, "only manager: 1.") {
 		t.Errorf("on no side of the barrier: %q", got)
@@ -304,7 +305,7 @@ func TestWarningOfSuspendedBotTokens(t *testing.T) {
 		{"PATCH", "/groups/Research", `{"members":{"add":["ben"]}}`, "news"},
 	} {
 		for _, path := range []string{c.path + "?what_if=true", c.path} {
-			got := f.do(c.method, path, c.body).Header().Values(admin.WarningHeader)
+			got := f.do(c.method, path, c.body).Header().Values(adminapi.WarningHeader)
 			if !strings.Contains(strings.Join(got, "\n"), `barrier: "`+c.bot+`@contoso.test";`) {
 				t.Errorf("%s %s warns %q", c.method, path, got)
 			}

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
 )
 
@@ -114,17 +114,17 @@ func TestWalls(t *testing.T) {
 	short := want[walls.Trial](f.fixture, 200, "POST", "/walls?what_if=true&result_size=1", body)
 	f.is("short lists", []int{len(short.Frozen), short.FrozenCount, len(short.PutOut), short.PutOutCount, int(f.head() - head)}, "[1 2 1 3 0]")
 
-	w := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, admin.KeyHeader, "once")
+	w := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, adminapi.KeyHeader, "once")
 	f.is("the wall", []any{w.Between.Name, w.Between.People, w.Between.Rooms, w.And.Rooms, w.Exempt, w.Frozen, len(w.Readers), w.Readers[0].Name, w.Readers[0].Roles},
 		`[Banking 2 1 0 ["Hall"] ["Left" "Mixed"] 1 Rob [auditor]]`)
-	if again := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, admin.KeyHeader, "once"); again.ID != w.ID || w.Between != trial.Between {
+	if again := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, adminapi.KeyHeader, "once"); again.ID != w.ID || w.Between != trial.Between {
 		t.Errorf("%+v after %+v and %+v", again, w, trial)
 	}
 	room := want[objects.Room](f.fixture, 200, "GET", "/rooms/Mixed", "")
 	f.is("a frozen room", []any{room.Walls, room.Frozen}, "[deals: frozen true]")
 	why := func(user, room string) []string {
-		all := want[[]admin.Condition](f.fixture, 200, "GET", "/rooms/"+room+"/why?user="+user, "")
-		return each(all[6:], func(c admin.Condition) string { return fmt.Sprint(c.OK, " ", c.Text) })
+		all := want[[]adminapi.Condition](f.fixture, 200, "GET", "/rooms/"+room+"/why?user="+user, "")
+		return each(all[6:], func(c adminapi.Condition) string { return fmt.Sprint(c.OK, " ", c.Text) })
 	}
 	f.is("why", why("nick", "Mixed"),
 		"[true Nick can enter Mixed and read, but nobody can write while an information barrier has frozen it.]")
@@ -133,7 +133,7 @@ func TestWalls(t *testing.T) {
 	f.refused(400, chat.CodeInvalid, "POST", "/walls/deals/choose", `{"side":"Banking"}`)
 	f.refused(409, chat.CodeConflict, "POST", "/walls/deals/choose", `{"side":"Research","rooms":["Deal"]}`)
 	warns := func(method, path, body string) []string {
-		return f.do(method, path, body).Header().Values(admin.WarningHeader)
+		return f.do(method, path, body).Header().Values(adminapi.WarningHeader)
 	}
 	f.is("of a choice", warns("POST", "/walls/deals/choose?what_if=true", `{"side":"Research","rooms":["Left"]}`),
 		`[this opens the whole history of "Left" to "Research", with all that the other side has written there `+
@@ -161,17 +161,17 @@ func TestWalls(t *testing.T) {
 		"[Rita crossing admin:second true wall crossing until "+time.Unix(0, int64(until)).UTC().Format(time.DateTime)+
 			" UTC, applied for by boss and approved by second: =valuation]")
 
-	if got := f.do("PATCH", "/groups/Research", `{"members":{"add":["ann"]}}`).Header().Values(admin.WarningHeader); len(got) != 1 || !strings.Contains(got[0], `"ann@contoso.test"`) {
+	if got := f.do("PATCH", "/groups/Research", `{"members":{"add":["ann"]}}`).Header().Values(adminapi.WarningHeader); len(got) != 1 || !strings.Contains(got[0], `"ann@contoso.test"`) {
 		t.Errorf("somebody has come to both sides: %q", got)
 	}
-	f.is("a later change", f.do("PATCH", "/groups/Research", `{"description":"x"}`).Header().Values(admin.WarningHeader), "[]")
-	if lost := want[admin.WhatIf](f.fixture, 200, "PATCH", "/walls/deals?what_if=true", `{"exempt":{"set":[]}}`).Losing; lost == nil || len(lost.Users) != 4 {
+	f.is("a later change", f.do("PATCH", "/groups/Research", `{"description":"x"}`).Header().Values(adminapi.WarningHeader), "[]")
+	if lost := want[adminapi.WhatIf](f.fixture, 200, "PATCH", "/walls/deals?what_if=true", `{"exempt":{"set":[]}}`).Losing; lost == nil || len(lost.Users) != 4 {
 		t.Errorf("without the exemption: %+v", lost)
 	}
 	w = want[walls.Wall](f.fixture, 200, "PATCH", "/walls/deals", `{"exempt":{"remove":["Hall"]}}`)
 	f.is("at last", []any{w.Exempt, w.Frozen, w.Both}, `[[] ["Hall"] [Ann (ann@contoso.test)]]`)
 	for range 2 {
-		f.must("DELETE", "/walls/deals", "", admin.KeyHeader, "gone")
+		f.must("DELETE", "/walls/deals", "", adminapi.KeyHeader, "gone")
 	}
 	f.is("walls", want[[]walls.Wall](f.fixture, 200, "GET", "/walls", ""), "[]")
 
@@ -208,7 +208,7 @@ func TestWallInherits(t *testing.T) {
 		w := want[walls.Wall](f.fixture, 201, "POST", "/walls", fmt.Sprintf(`{"name":%q,"between":"Research","and":%[1]q}`, side))
 		f.is(side, []any{w.And.Rooms, w.Frozen}, has)
 	}
-	f.is("of a removal", f.do("DELETE", "/walls/deals", "").Header().Values(admin.WarningHeader),
+	f.is("of a removal", f.do("DELETE", "/walls/deals", "").Header().Values(adminapi.WarningHeader),
 		`[unless another information barrier keeps them, this opens rooms to the other side: `+
 			`1 of "Banking", 0 of "Research", and 1 frozen: "Mixed"]`)
 	f.refused(403, chat.CodeForbidden, "PATCH", "/rooms/Left", `{"members":{"add":["rita"]}}`)
@@ -347,7 +347,7 @@ func TestInsiders(t *testing.T) {
 	f.refused(404, chat.CodeNotFound, "GET", "/rooms/Nowhere/insiders", "")
 
 	warning := func(room string) string {
-		return f.do("GET", "/rooms/"+room+"/insiders", "").Header().Get(admin.WarningHeader)
+		return f.do("GET", "/rooms/"+room+"/insiders", "").Header().Get(adminapi.WarningHeader)
 	}
 	f.room("Deal", "ben")
 	heir, _ := f.pool.State().RoomByName("Deal")

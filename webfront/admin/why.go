@@ -6,18 +6,19 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
 
 func (a *API) whyRoutes() []core.Route {
-	return []core.Route{{Method: "GET", Path: "/rooms/{room}/why", Right: roles.EligibleRead, Summary: "Why a user can, or cannot, enter a room", Out: []Condition{},
+	return []core.Route{{Method: "GET", Path: "/rooms/{room}/why", Right: roles.EligibleRead, Summary: "Why a user can, or cannot, enter a room", Out: []adminapi.Condition{},
 		Params: []core.Param{{Name: "user", Doc: "address or display name; required"}}, Handle: a.getWhy}}
 }
 
@@ -43,10 +44,10 @@ func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
 }
 
 // why explains the rights of a user in a room. The result is that of the rules, and not of the explanation.
-func why(s *chat.State, room *chat.Room, u *chat.User) (out []Condition) {
+func why(s *chat.State, room *chat.Room, u *chat.User) (out []adminapi.Condition) {
 	who := cmp.Or(u.Info.DisplayName, u.URI.Address())
 	add := func(check, rule string, ok bool, chain []objects.WhoObject, format string, args ...any) {
-		out = append(out, Condition{Check: check, Rule: rule, OK: ok, Chain: chain, Text: fmt.Sprintf(format, args...) + desk.Through(chain) + "."})
+		out = append(out, adminapi.Condition{Check: check, Rule: rule, OK: ok, Chain: chain, Text: fmt.Sprintf(format, args...) + desk.Through(chain) + "."})
 	}
 	switch {
 	case u.Info.Origin.Off || u.URI.Parked():

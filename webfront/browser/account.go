@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // passwordChange is the body of a request to change one's own password.

@@ -8,7 +8,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 func TestChangePassword(t *testing.T) {
@@ -53,7 +53,7 @@ func TestChangePassword(t *testing.T) {
 func TestNoPasswordToChange(t *testing.T) {
 	h := newHouse(t, func(c *Config) { c.Unchallenged = true })
 	h.Must(t, root, &chat.CreateUser{User: event.UserPrincipal("carol@" + admintest.Domain), Info: event.UserInfo{Enabled: true}})
-	carol, me := h.tab(t), Me{}
+	carol, me := h.tab(t), view.Me{}
 	if carol.ask("POST", "/session", Credentials{Address: "carol"}, &me, 200); me.Password {
 		t.Error("carol has a password")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 func TestStateHasTheTimesOfDirectConversations(t *testing.T) {
@@ -15,7 +16,7 @@ func TestStateHasTheTimesOfDirectConversations(t *testing.T) {
 	general.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
-	var direct Room
+	var direct view.Room
 	alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
 	alice.says(direct.ID, "first")
 	h.Advance(time.Hour)

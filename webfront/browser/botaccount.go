@@ -7,7 +7,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // accountToken lets a program act as an account, in all its rooms.
@@ -47,15 +47,15 @@ func forAccount(handle func(*call) error) func(*call) error {
 
 // botRoom is a room as a bot account gets it.
 type botRoom struct {
-	ID      event.RoomID `json:"id"`
-	Name    string       `json:"name"`
-	Topic   string       `json:"topic,omitempty"`
-	Direct  bool         `json:"direct,omitempty"`
-	With    []Person     `json:"with,omitempty"` // the other people of a direct conversation
-	MayPost bool         `json:"may_post"`
+	ID      event.RoomID  `json:"id"`
+	Name    string        `json:"name"`
+	Topic   string        `json:"topic,omitempty"`
+	Direct  bool          `json:"direct,omitempty"`
+	With    []view.Person `json:"with,omitempty"` // the other people of a direct conversation
+	MayPost bool          `json:"may_post"`
 }
 
-func botRoomOf(st *chat.State, r *Room) botRoom {
+func botRoomOf(st *chat.State, r *view.Room) botRoom {
 	room := botRoom{ID: r.ID, Name: r.Name, Topic: r.Topic, Direct: r.Direct, MayPost: r.MayPost}
 	for _, partner := range r.With {
 		room.With = append(room.With, view.WithTokenLabel(st, partner))
@@ -76,7 +76,7 @@ func listedRooms(st *chat.State, user event.Principal) (rooms []chat.Room) {
 // botRooms answers with the rooms and direct conversations of the account, by name.
 func (c *call) botRooms() error {
 	st := c.front.cfg.Pool.State()
-	var rooms []Room
+	var rooms []view.Room
 	for _, r := range listedRooms(st, c.in.User) {
 		rooms = append(rooms, view.RoomOf(st, &r, c.in.User))
 	}

@@ -11,6 +11,7 @@ import (
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 // botAccount returns a program with a token for all rooms of Bob.
@@ -62,7 +63,7 @@ func TestStreamOfABotAccount(t *testing.T) {
 		t.Fatalf("the stream begins with %+v", ready)
 	}
 
-	var direct Room
+	var direct view.Room
 	alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
 	foreign := h.open(t, "New")[0]
 	first := alice.says(lobby, "plain")

@@ -14,6 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/botfeed"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -32,7 +33,7 @@ type botEvent struct {
 	Room      event.RoomID `json:"room,omitempty"`
 	Direct    bool         `json:"direct,omitempty"`
 	Mentioned bool         `json:"mentioned,omitempty"` // the message mentions the account by name
-	*Message
+	*view.Message
 }
 
 // cursorAt returns the cursor for an offset. It names the pool's history too, because a restore reuses offsets.
@@ -161,7 +162,7 @@ func (c *call) readBotEvents(st *chat.State, due []botfeed.Due) (lines [][]byte,
 	for _, one := range due {
 		wanted[one.Room] = append(wanted[one.Room], cmp.Or(one.Corrects, one.ID))
 	}
-	read := map[event.RoomID][]Message{}
+	read := map[event.RoomID][]view.Message{}
 	for room, ids := range wanted {
 		for part := range slices.Chunk(ids, chat.MaxHistory) {
 			messages, err := c.some(room, part)
@@ -172,7 +173,7 @@ func (c *call) readBotEvents(st *chat.State, due []botfeed.Due) (lines [][]byte,
 		}
 	}
 	for _, one := range due {
-		i := slices.IndexFunc(read[one.Room], func(m Message) bool { return m.ID == cmp.Or(one.Corrects, one.ID) })
+		i := slices.IndexFunc(read[one.Room], func(m view.Message) bool { return m.ID == cmp.Or(one.Corrects, one.ID) })
 		if i < 0 || one.Corrects == 0 && read[one.Room][i].Withdrawn {
 			continue
 		}

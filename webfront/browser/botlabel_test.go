@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/tickets"
 )
 
@@ -18,7 +19,7 @@ func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
 	h := newHouse(t)
 	bob, lobby := h.tab(t).signIn("bob"), h.rooms["Lobby"]
 	_, live := h.bot(t, "alice", "secret alice", "Lobby").listen("")
-	check := func(where string, m Message) {
+	check := func(where string, m view.Message) {
 		t.Helper()
 		if !m.Hidden && m.By.Bot != strings.HasPrefix(m.Text, "scripted") {
 			t.Errorf("%s: %q has bot = %t", where, m.Text, m.By.Bot)
@@ -27,7 +28,7 @@ func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
 	checkStored := func(when string) {
 		t.Helper()
 		for _, path := range []string{"history", "posts?ids=1,2,3", "posts/1/thread"} {
-			var got struct{ Messages []Message }
+			var got struct{ Messages []view.Message }
 			bob.ask("GET", fmt.Sprintf("/rooms/%s/%s", lobby, path), nil, &got, 200)
 			if len(got.Messages) == 0 {
 				t.Errorf("%s has no messages", path)
@@ -62,7 +63,7 @@ func TestBotLabelOfReactionsPinsAndMentions(t *testing.T) {
 	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
 	ofAllRooms, ofOneRoom := h.botAccount(t), h.bot(t, "bob", "secret bob", "Lobby")
 	listener := h.bot(t, "alice", "secret alice", "Lobby")
-	check := func(where string, by Person, want bool) {
+	check := func(where string, by view.Person, want bool) {
 		t.Helper()
 		if by.Name != "Bob" || by.Bot != want {
 			t.Errorf("%s is by %+v, want Bob with bot = %t", where, by, want)
@@ -96,7 +97,7 @@ func TestBotLabelOfReactionsPinsAndMentions(t *testing.T) {
 		heard++
 	}
 
-	checkStored := func(when string) Message {
+	checkStored := func(when string) view.Message {
 		t.Helper()
 		var got History
 		alice.ask("GET", fmt.Sprintf("/rooms/%s/history", lobby), nil, &got, 200)

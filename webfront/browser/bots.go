@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/webhook"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/hook"
 )
 
@@ -210,7 +211,7 @@ func (c *call) botMessage() (*Post, error) {
 	in := &Post{Text: got.Text, Alert: got.Alert, Story: got.Title != "", Title: got.Title, fromBot: true}
 	in.ReplyTo, in.ThreadOnly = got.ReplyTo, got.ThreadOnly
 	for _, f := range got.Files {
-		in.Files = append(in.Files, File{ID: event.FileID(f.ID), Name: f.Name})
+		in.Files = append(in.Files, view.File{ID: event.FileID(f.ID), Name: f.Name})
 	}
 	limits := c.front.cfg.Pool.State().Limits()
 	if !in.Story && (got.Composed || isWebhook(c.r)) && uint64(len(in.Text)) > limits.MessageSizeLimit {

@@ -12,13 +12,13 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/notices"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/hub"
 )
 
 // Heard is a message of a room for a program.
 type Heard struct {
-	Message
+	view.Message
 	Room event.RoomID `json:"room"`
 }
 
@@ -81,7 +81,7 @@ func heardLine(m any) []byte {
 
 // addHeard sends the newest versions among some messages of the history.
 func (c *call) addHeard(out *answer.Stream, room event.RoomID, list []history.Message) error {
-	var shown []Message
+	var shown []view.Message
 	st := c.front.cfg.Pool.State()
 	for _, m := range history.Current(list) {
 		shown = append(shown, c.front.kept(st, room, &m))

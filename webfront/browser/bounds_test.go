@@ -10,7 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // A page is told of the newest unseen mentions of a room. The list of mentions looks behind the user's own messages.

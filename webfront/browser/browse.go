@@ -14,7 +14,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // How many of each an answer has.
@@ -29,9 +29,9 @@ func (c *call) typedName() namematch.Query { return namematch.Parse(c.r.URL.Quer
 
 // Rooms is the answer to a search for rooms.
 type Rooms struct {
-	Rooms []Room `json:"rooms"`
-	More  bool   `json:"more,omitempty"` // there are others
-	Total int    `json:"total,omitempty"`
+	Rooms []view.Room `json:"rooms"`
+	More  bool        `json:"more,omitempty"` // there are others
+	Total int         `json:"total,omitempty"`
 }
 
 // findRooms lists the rooms that a user sees, also closed ones, and whose name or description contains a text: the best matches first,
@@ -72,7 +72,7 @@ func (c *call) findRooms() error {
 	slices.SortFunc(found, func(a, b match) int {
 		return cmp.Or(slices.Compare(a.order[:], b.order[:]), strings.Compare(a.name, b.name))
 	})
-	out := Rooms{Rooms: []Room{}, More: len(found) > int(skip)+most, Total: len(found)}
+	out := Rooms{Rooms: []view.Room{}, More: len(found) > int(skip)+most, Total: len(found)}
 	for _, m := range found[min(len(found), int(skip)):min(len(found), int(skip)+most)] {
 		r, _ := st.Room(m.id)
 		out.Rooms = append(out.Rooms, view.RoomOf(st, &r, user))
@@ -85,15 +85,15 @@ func (c *call) findRooms() error {
 func (c *call) people() error {
 	st, typed := c.front.cfg.Pool.State(), c.typedName()
 	if typed.Empty() {
-		return answer.JSON(c.w, http.StatusOK, []Person{})
+		return answer.JSON(c.w, http.StatusOK, []view.Person{})
 	}
-	var found [namematch.None][]Person
+	var found [namematch.None][]view.Person
 	listable := apart.Listable(st, c.ticket.User, "")
 	if c.r.URL.Query().Get("groups") == "true" {
 		for g := range st.Directory().Groups() {
 			group, rank := event.GroupPrincipal(g.ID), typed.Rank(g.Info.Name)
 			if rank != namematch.None && len(found[rank]) < maxSuggested/2 && listable(group) {
-				found[rank] = append(found[rank], Person{Address: string(group), Name: g.Info.Name})
+				found[rank] = append(found[rank], view.Person{Address: string(group), Name: g.Info.Name})
 			}
 		}
 	}
@@ -107,13 +107,13 @@ func (c *call) people() error {
 			break
 		}
 	}
-	all := append([]Person{}, slices.Concat(found[:]...)...)
+	all := append([]view.Person{}, slices.Concat(found[:]...)...)
 	return answer.JSON(c.w, http.StatusOK, all[:min(len(all), maxSuggested)])
 }
 
 // about is what a room is about, and who belongs to it.
 type about struct {
-	Room        Room         `json:"room"`
+	Room        view.Room    `json:"room"`
 	Topic       []spans.Span `json:"topic,omitempty"` // in parts, if it has links
 	Description []spans.Span `json:"description,omitempty"`
 	Members     []roomMember `json:"members"`             // managers first
@@ -122,7 +122,7 @@ type about struct {
 }
 
 type roomMember struct {
-	Person
+	view.Person
 	Manager   bool `json:"manager,omitempty"`
 	Presenter bool `json:"presenter,omitempty"`
 

@@ -29,6 +29,8 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/search"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // pool adapts the pool of the tests.
@@ -134,7 +136,7 @@ type tab struct {
 	t      *testing.T
 	h      *house
 	client *http.Client
-	events chan Told
+	events chan pagestream.Told
 	hangUp func()   // ends the newest stream
 	meIDs  sync.Map // the id of each event "me", by its field Me
 }
@@ -184,13 +186,13 @@ func (b *tab) signIn(user string) *tab {
 }
 
 // listen opens the stream and returns its first event.
-func (b *tab) listen() Told {
+func (b *tab) listen() pagestream.Told {
 	b.t.Helper()
 	return b.listenAt("/events")
 }
 
 // listenAt is listen for a path with a query.
-func (b *tab) listenAt(path string) Told {
+func (b *tab) listenAt(path string) pagestream.Told {
 	b.t.Helper()
 	ctx, cancel := context.WithCancel(b.t.Context())
 	b.t.Cleanup(cancel)
@@ -203,8 +205,8 @@ func (b *tab) listenAt(path string) Told {
 	if err != nil || resp.StatusCode != 200 {
 		b.t.Fatalf("events: %v %v", resp, err)
 	}
-	b.events = make(chan Told, 100)
-	go func(events chan Told) {
+	b.events = make(chan pagestream.Told, 100)
+	go func(events chan pagestream.Told) {
 		defer resp.Body.Close()
 		defer close(events)
 		var id event.Offset
@@ -213,10 +215,10 @@ func (b *tab) listenAt(path string) Told {
 				id = event.Offset(sure(strconv.ParseUint(number, 10, 64)))
 			}
 			if s.Text() == "event: beat" {
-				events <- Told{Type: "beat"}
+				events <- pagestream.Told{Type: "beat"}
 			}
 			if data, ok := strings.CutPrefix(s.Text(), "data: {"); ok {
-				var t Told
+				var t pagestream.Told
 				if err := json.Unmarshal([]byte("{"+data), &t); err != nil {
 					return
 				}
@@ -232,11 +234,11 @@ func (b *tab) listenAt(path string) Told {
 
 // flushStream causes an event, and returns a function that recognises it. The function compares ids, because an earlier
 // event "me" may already show the new preferences.
-func (b *tab) flushStream() (isLast func(Told) bool) {
+func (b *tab) flushStream() (isLast func(pagestream.Told) bool) {
 	b.t.Helper()
 	before := b.h.State().Offset()
 	b.ask("PATCH", "/me/preferences", body{"language": fmt.Sprintf("de-x%07d", before)}, nil, 200)
-	return func(t Told) bool {
+	return func(t pagestream.Told) bool {
 		stored, _ := b.meIDs.Load(t.Me)
 		id, isMe := stored.(event.Offset)
 		return isMe && id > before
@@ -244,7 +246,7 @@ func (b *tab) flushStream() (isLast func(Told) bool) {
 }
 
 // want waits for an event of a type and skips others.
-func (b *tab) want(kind string) Told {
+func (b *tab) want(kind string) pagestream.Told {
 	b.t.Helper()
 	for {
 		select {
@@ -261,7 +263,7 @@ func (b *tab) want(kind string) Told {
 	}
 }
 
-func names(rooms []Room) (all []string) {
+func names(rooms []view.Room) (all []string) {
 	for _, r := range rooms {
 		all = append(all, r.Name)
 	}
@@ -363,7 +365,7 @@ func TestListIsLive(t *testing.T) {
 	h := newHouse(t)
 	alice := h.tab(t).signIn("alice")
 	alice.listen()
-	next := func(kind string) Told {
+	next := func(kind string) pagestream.Told {
 		t.Helper()
 		h.front.tick(time.Now())
 		return alice.want(kind)
@@ -410,7 +412,7 @@ func TestUnreadForNewMembers(t *testing.T) {
 	grant := func(user event.Principal) {
 		h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: user, Role: event.RoleMember}}})
 	}
-	board := func(b *tab) Room {
+	board := func(b *tab) view.Room {
 		t.Helper()
 		for _, r := range b.listen().Rooms {
 			if r.Name == "Board" {
@@ -418,7 +420,7 @@ func TestUnreadForNewMembers(t *testing.T) {
 			}
 		}
 		t.Fatal("the board is not in the list")
-		return Room{}
+		return view.Room{}
 	}
 	post := func(key string) {
 		alice.ask("POST", "/rooms/"+string(h.rooms["Board"])+"/posts", Post{Key: key, Text: "x"}, nil, 200)
@@ -444,7 +446,7 @@ func TestUnreadForNewMembers(t *testing.T) {
 	if len(h4.Messages) != 2 || h4.Messages[1].Importer != nil || len(found.Hits) != 1 {
 		t.Fatalf("%+v, found %+v", h4, found)
 	}
-	for _, m := range []Message{h4.Messages[0], found.Hits[0].Message} {
+	for _, m := range []view.Message{h4.Messages[0], found.Hits[0].Message} {
 		if m.By.Name != "Alice" || m.Importer == nil || m.Importer.Name != "root" {
 			t.Errorf("imported: %+v, importer %v", m, m.Importer)
 		}
@@ -649,7 +651,7 @@ func TestManage(t *testing.T) {
 	}
 	create := map[string]any{"name": "Garden", "category": g.ID, "privacy": "closed", "members": map[string]any{"set": []string{"bob"}}, "managers": map[string]any{"set": []string{"alice"}}}
 	bob.ask("POST", "/rooms", create, nil, 403)
-	var made Room
+	var made view.Room
 	alice.ask("POST", "/rooms", create, &made, 200)
 	path := "/rooms/" + string(made.ID)
 	bob.ask("GET", path, nil, nil, 403)

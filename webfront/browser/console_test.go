@@ -15,6 +15,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // consolePath leads tab.ask to the admin API, with the headers of the console.
@@ -36,7 +37,7 @@ func withConsole(t *testing.T) *house {
 	visitor := func(r *http.Request) (event.Principal, *chat.State, bool) {
 		return Visitor(r, func(event.Offset) *chat.State { return h.State() })
 	}
-	api, err := admin.New(admin.Options{
+	api, err := admin.New(core.Options{
 		Pool: h.Pool, Log: h.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: h.Now, NewID: h.NewID,
 		History: h.History, Timeline: h.Timeline, Traces: h.Traces, Index: h.Index, Vault: h.front.cfg.Vault,
 		Visitor: visitor, SignInOf: SignInOf, PageURL: func() string { return h.server.URL },
@@ -52,7 +53,7 @@ func withConsole(t *testing.T) *house {
 			return
 		}
 		user, _, _ := visitor(r)
-		r.URL.Path = admin.Prefix + path
+		r.URL.Path = adminapi.Prefix + path
 		r.Header.Set("Parley-User", user.Address())
 		api.ServeHTTP(w, r)
 	})
@@ -91,7 +92,7 @@ func TestRequiredSecondFactor(t *testing.T) {
 	alice.refusedBy(chat.RuleFactorNeeded, 403, "DELETE", consolePath+"/second-factor", nil)
 	auditlog.Of[*event.AdminRefused](t, h.Log).Await(1)
 	alice.enrolApp()
-	var rule admin.FactorRule
+	var rule adminapi.FactorRule
 	alice.ask("GET", consolePath+"/second-factor", nil, &rule, 200)
 	got := fmt.Sprint(rule.Required, rule.Everybody, rule.Enrolled, rule.NotEnrolled, rule.LockedOut)
 	if got != "true false [sip:alice@contoso.test] [sip:bob@contoso.test] []" {

@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/view"
 )
 
 // correct replaces a message of the user by another text.
@@ -144,13 +145,13 @@ func (c *call) versions(room event.RoomID, list []history.Message) (map[uint64]*
 
 // inPlace returns messages as the page shows them: the newest version in the place of the first one. Corrections are in the list too,
 // for pages that have the first version already.
-func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, error) {
+func (c *call) inPlace(room event.RoomID, list []history.Message) ([]view.Message, error) {
 	versions, err := c.versions(room, list)
 	if err != nil {
 		return nil, err
 	}
 	st := c.front.cfg.Pool.State()
-	out := make([]Message, 0, len(list))
+	out := make([]view.Message, 0, len(list))
 	for i := range list {
 		m := &list[i]
 		shown := c.front.kept(st, room, m)
@@ -167,7 +168,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		case !m.Replaces.Any() && versions[m.Newest] != nil:
 			shown = c.front.edited(st, room, m, versions[m.Newest])
 		case m.Newest != 0:
-			shown = Message{ID: m.ID, At: m.At.UTC(), By: shown.By, Importer: shown.Importer, Hidden: true}
+			shown = view.Message{ID: m.ID, At: m.At.UTC(), By: shown.By, Importer: shown.Importer, Hidden: true}
 		}
 		out = append(out, shown)
 	}
@@ -175,7 +176,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 }
 
 // edited is the newest version of a message in the place of the first one.
-func (f *Front) edited(st *chat.State, room event.RoomID, first, newest *history.Message) Message {
+func (f *Front) edited(st *chat.State, room event.RoomID, first, newest *history.Message) view.Message {
 	out, at := f.kept(st, room, newest), newest.At.UTC()
 	out.ID, out.At, out.Edited, out.Version, out.Replaces = first.ID, first.At.UTC(), &at, newest.ID, 0
 	out.ReplyTo = cmp.Or(newest.ReplyTo, first.ReplyTo) // an imported correction may lack it
@@ -185,14 +186,14 @@ func (f *Front) edited(st *chat.State, room event.RoomID, first, newest *history
 }
 
 // found returns a message that a search has found, in the place where the page shows it.
-func (c *call) found(room event.RoomID, m *history.Message) (Message, error) {
+func (c *call) found(room event.RoomID, m *history.Message) (view.Message, error) {
 	st := c.front.cfg.Pool.State()
 	if !m.Replaces.Any() {
 		return c.front.kept(st, room, m), nil
 	}
 	first, err := c.one(room, m.Replaces.Original())
 	if err != nil {
-		return Message{}, err
+		return view.Message{}, err
 	}
 	if first == nil {
 		first = m

@@ -10,10 +10,11 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 // line is a message of a history as the page shows it.
-func line(m *Message) string {
+func line(m *view.Message) string {
 	out := fmt.Sprint(m.ID)
 	switch {
 	case m.Hidden:

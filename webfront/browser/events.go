@@ -6,7 +6,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/internal/front/httpd"
 	"parley/log/event"
-	"parley/webfront/browser/internal/pagestream"
+	"parley/webfront/browser/pagestream"
 )
 
 // events is the stream of a tab.

@@ -5,7 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // routesBeforeFactor are all that a sign-in can use while it awaits a second factor: they enrol one, or sign out.
@@ -30,9 +30,9 @@ func (c *call) checkFactorPolicy() error {
 }
 
 // signedInAs describes the user to a browser. Before a required second factor, the browser learns only the name.
-func signedInAs(st *chat.State, user event.Principal, mustEnrol bool) Me {
+func signedInAs(st *chat.State, user event.Principal, mustEnrol bool) view.Me {
 	if mustEnrol {
-		return Me{Person: view.PersonOf(st, user), Domain: st.Domain(), MustEnrol: true}
+		return view.Me{Person: view.PersonOf(st, user), Domain: st.Domain(), MustEnrol: true}
 	}
 	me := view.MeOf(st, user)
 	me.MustAcceptNotice = st.MustAcceptNotice(user)

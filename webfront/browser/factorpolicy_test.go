@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/notify"
 	"parley/webfront/internal/tickets"
 )
@@ -28,7 +29,7 @@ func TestWithoutRequiredFactorABrowserCanOnlyEnrol(t *testing.T) {
 	h := twoNodes(t)
 	earlier := h.tab(t).signIn("alice")
 	h.Must(t, root, &chatcmd.SetFactorScope{Everybody: true})
-	var me Me
+	var me view.Me
 	later := h.tab(t)
 	later.ask("POST", "/session", Credentials{"alice", "secret alice"}, &me, 200)
 	if !me.MustEnrol || me.MessageBytes != 0 {

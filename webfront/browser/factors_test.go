@@ -112,7 +112,7 @@ func (b *tab) refusedBy(rule string, status int, method, path string, content an
 }
 
 // challenge checks that the browser has no session, and returns its challenge.
-func (b *tab) challenge() *Challenge {
+func (b *tab) challenge() *signin.Challenge {
 	b.t.Helper()
 	b.ask("GET", "/me", nil, nil, 401)
 	var offer Offer

@@ -22,12 +22,13 @@ import (
 	projected "parley/projections/files"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/view"
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 )
 
 // links returns the links to uploaded files for a message in their room.
-func (c *call) links(room event.RoomID, list []File) (out []event.Link, err error) {
+func (c *call) links(room event.RoomID, list []view.File) (out []event.Link, err error) {
 	st := c.front.cfg.Pool.State()
 	for _, in := range list {
 		f, ok, err := c.file(in.ID)
@@ -45,8 +46,8 @@ func (c *call) links(room event.RoomID, list []File) (out []event.Link, err erro
 
 // Upload is the answer to a part of a file.
 type Upload struct {
-	Received uint64 `json:"received"`       // bytes: the next part begins there
-	File     *File  `json:"file,omitempty"` // once the file is complete
+	Received uint64     `json:"received"`       // bytes: the next part begins there
+	File     *view.File `json:"file,omitempty"` // once the file is complete
 }
 
 // usualPiece is the most that the page sends in one request, and that proxies accept by default.
@@ -106,7 +107,7 @@ func (c *call) receiveFile(inOneRequest bool) error {
 				return err
 			}
 			fs.Forget(k)
-			return answer.JSON(c.w, http.StatusOK, Upload{Received: size, File: &File{ID: f.ID, Name: name, Size: f.Size, Type: f.Type, Width: f.Width, Height: f.Height}})
+			return answer.JSON(c.w, http.StatusOK, Upload{Received: size, File: &view.File{ID: f.ID, Name: name, Size: f.Size, Type: f.Type, Width: f.Width, Height: f.Height}})
 		}
 	}
 	continues := here > 0 && offset == here
@@ -146,7 +147,7 @@ func (c *call) receiveFile(inOneRequest bool) error {
 			return err
 		}
 	}
-	return answer.JSON(c.w, http.StatusOK, Upload{Received: have, File: &File{ID: out.Result.File, Name: name, Size: size, Type: done.Kind.Type,
+	return answer.JSON(c.w, http.StatusOK, Upload{Received: have, File: &view.File{ID: out.Result.File, Name: name, Size: size, Type: done.Kind.Type,
 		Width: done.Kind.Width, Height: done.Kind.Height}})
 }
 

@@ -11,7 +11,7 @@ import (
 	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // threadChange is the body of a request that changes what a thread is to the user.

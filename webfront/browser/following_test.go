@@ -10,6 +10,7 @@ import (
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 func threadPath(room event.RoomID, id uint64) string {
@@ -134,7 +135,7 @@ func TestRepliesThatCannotFold(t *testing.T) {
 	h := newHouse(t)
 	h.allowDirect(t)
 	alice, lobby := h.tab(t).signIn("alice"), h.rooms["Lobby"]
-	var direct Room
+	var direct view.Room
 	alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
 	alice.replies(direct.ID, alice.says(direct.ID, "question"), "in a direct conversation")
 

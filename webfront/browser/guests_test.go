@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/notify"
 	"parley/webfront/internal/tickets"
 )
@@ -123,7 +124,7 @@ func TestAGuestCallsNoGroup(t *testing.T) {
 
 func TestNothingReachesAGuestWithoutARoom(t *testing.T) {
 	g := newNotifiedGuest(t)
-	var direct Room
+	var direct view.Room
 	g.alice.ask("POST", "/direct", body{"with": []string{guestURI.Address()}}, &direct, 200)
 	g.alice.says(direct.ID, "news")
 	g.alice.says(g.deal, "news for @gina@client.test")
@@ -162,7 +163,7 @@ func TestOnlyGuestsKeepPasswordsUnderSingleSignOnOnly(t *testing.T) {
 		h.tab(t).ask("POST", "/session", Credentials{Address: name, Password: "secret " + name}, nil, 401)
 	}
 
-	var me Me
+	var me view.Me
 	if guest.ask("POST", "/session/link", h.linkChoice(t, guestURI), &me, 200); !me.MustEnrol {
 		t.Error("the guest is not asked for a second factor")
 	}

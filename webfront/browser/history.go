@@ -8,15 +8,15 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // History is a part of a room's messages, oldest first.
 type History struct {
-	Messages []Message `json:"messages"`
-	First    uint64    `json:"first"` // ids that were read, to go on before or after; 0: none
-	Last     uint64    `json:"last"`
-	ByTime   *ByTime   `json:"by_time,omitempty"` // only in a room with imported messages or gaps in its ids
+	Messages []view.Message `json:"messages"`
+	First    uint64         `json:"first"` // ids that were read, to go on before or after; 0: none
+	Last     uint64         `json:"last"`
+	ByTime   *ByTime        `json:"by_time,omitempty"` // only in a room with imported messages or gaps in its ids
 }
 
 // ByTime says where a part of the history stands if its ids do not tell.
@@ -63,7 +63,7 @@ func (c *call) readHistory() error {
 	read := &chat.ReadHistory{Room: room.ID, Last: limit}
 	switch {
 	case before == 1:
-		return answer.JSON(c.w, http.StatusOK, History{Messages: []Message{}})
+		return answer.JSON(c.w, http.StatusOK, History{Messages: []view.Message{}})
 	case before > 0:
 		read.UpTo, read.From = before-1, max(before, limit+1)-limit
 	case after > 0:
@@ -142,15 +142,15 @@ func (c *call) page(st *chat.State, t history.Timeline, room event.RoomID, in hi
 	return list, more && st.ShowsHistory(room), nil
 }
 
-func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) Message {
-	out := Message{ID: m.ID, At: m.At.UTC(), By: view.SenderOf(st, m.By, m.At, m.Bot),
+func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) view.Message {
+	out := view.Message{ID: m.ID, At: m.At.UTC(), By: view.SenderOf(st, m.By, m.At, m.Bot),
 		Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin,
 		Files: view.FilesOf(m.Links), Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn,
 		Traits: m.Traits, Spans: f.spansOf(st, room, m)}
 	if m.Importer != "" {
 		p := view.PersonOf(st, m.Importer)
 		if st.IsGuestRoom(room) { // its guests do not know the administrators
-			p = Person{Name: st.Domain()}
+			p = view.Person{Name: st.Domain()}
 		}
 		out.Importer = &p
 	}

@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/view"
 )
 
 // lastYear is the last year that an event.Time can hold.
@@ -31,14 +32,14 @@ func (c *call) readAt(room event.RoomID, text string) error {
 	if id == 0 && err == nil {
 		id, err = c.firstOriginal(room, history.During(0, from), true)
 	}
-	list := []Message{}
+	list := []view.Message{}
 	if id != 0 {
 		list, err = c.some(room, []uint64{id})
 	}
 	if err != nil {
 		return err
 	}
-	return answer.JSON(c.w, http.StatusOK, map[string][]Message{"messages": list})
+	return answer.JSON(c.w, http.StatusOK, map[string][]view.Message{"messages": list})
 }
 
 // firstOriginal returns the id of the first message in a span, or with back that of the last; 0 if there is none. It

@@ -7,6 +7,7 @@ import (
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 func TestMessageAtATime(t *testing.T) {
@@ -14,7 +15,7 @@ func TestMessageAtATime(t *testing.T) {
 	alice, lobby := h.tab(t).signIn("alice"), "/rooms/"+string(h.rooms["Lobby"])
 	textAt := func(at string) string {
 		t.Helper()
-		var got struct{ Messages []Message }
+		var got struct{ Messages []view.Message }
 		alice.ask("GET", lobby+"/posts?at="+at, nil, &got, 200)
 		if len(got.Messages) == 0 {
 			return ""

@@ -9,7 +9,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // linked is the body of a request with a link that an administrator has made. Without a password it only asks whose link it is.

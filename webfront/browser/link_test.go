@@ -10,6 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/tickets"
 )
 
@@ -39,7 +40,7 @@ func TestPasswordLink(t *testing.T) {
 	holder.client.Jar.SetCookies(server, []*http.Cookie{{Name: "__Host-parley", Value: link}})
 	holder.ask("GET", "/me", nil, nil, 401)
 
-	var whose Person
+	var whose view.Person
 	if holder.ask("POST", "/session/link", linked{Link: link}, &whose, 200); whose.Name != "Alice" {
 		t.Errorf("the link is for %+v", whose)
 	}

@@ -9,6 +9,7 @@ import (
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 type body = map[string]any
@@ -24,10 +25,10 @@ func (h *house) open(t *testing.T, names ...string) (ids []event.RoomID) {
 }
 
 // listed returns a room as a stream that begins now has it, with its mentions.
-func (b *tab) listed(id event.RoomID) (r Room, mentions []uint64) {
+func (b *tab) listed(id event.RoomID) (r view.Room, mentions []uint64) {
 	b.t.Helper()
 	state := (&tab{t: b.t, h: b.h, client: b.client}).listen()
-	if i := slices.IndexFunc(state.Rooms, func(r Room) bool { return r.ID == id }); i >= 0 {
+	if i := slices.IndexFunc(state.Rooms, func(r view.Room) bool { return r.ID == id }); i >= 0 {
 		r = state.Rooms[i]
 	}
 	return r, state.Mentions[id]
@@ -68,7 +69,7 @@ func TestJoinAndLeave(t *testing.T) {
 	step("gone", unlisted, mark(body{"joined": false}))
 
 	alice.ask("PUT", path+"/mark", body{"notify": "loud"}, nil, 400)
-	var starred Room
+	var starred view.Room
 	if alice.ask("PUT", path+"/mark", body{"favourite": true}, &starred, 200); starred.Visitor || !starred.Followed || starred.Rewinds != 1 {
 		t.Errorf("a favourite: %+v", starred)
 	}
@@ -124,7 +125,7 @@ func TestBrowse(t *testing.T) {
 		t.Errorf("a disabled room: %+v", r)
 	}
 
-	var people []Person
+	var people []view.Person
 	if bob.ask("GET", "/people?groups=true&find=alice", nil, &people, 200); len(people) != 2 || people[0].Name != "Alice" || people[1].Address != "group:"+string(team) {
 		t.Errorf("suggested: %v", people)
 	}
@@ -134,7 +135,7 @@ func TestNotesToOneself(t *testing.T) {
 	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	offersNotes := func() bool {
-		var me Me
+		var me view.Me
 		alice.ask("GET", "/me", nil, &me, 200)
 		return me.Notes
 	}
@@ -150,7 +151,7 @@ func TestNotesToOneself(t *testing.T) {
 		t.Error("notes must be offered to staff, and not to guests")
 	}
 	alice.ask("POST", "/direct", body{"notes": true, "with": []string{"bob"}}, nil, 400)
-	var notes, again Room
+	var notes, again view.Room
 	alice.ask("POST", "/direct", body{"notes": true}, &notes, 200)
 	alice.ask("POST", "/direct", body{"notes": true}, &again, 200)
 	if !notes.Notes || notes.Name != "Alice" || len(notes.With) != 1 || again.ID != notes.ID {
@@ -172,7 +173,7 @@ func TestDirect(t *testing.T) {
 	if !bob.listen().Me.Direct {
 		t.Error("bob is not offered conversations")
 	}
-	var r Room
+	var r view.Room
 	if alice.ask("POST", "/direct", body{"with": []string{"BOB"}}, &r, 200); r.Name != "Bob" || !r.Direct || r.Visitor {
 		t.Fatalf("%+v", r)
 	}
@@ -228,7 +229,7 @@ func TestPreferences(t *testing.T) {
 	laptop.want("me")
 	phone.ask("PATCH", "/me/preferences", body{"theme": "", "language": "de"}, nil, 200)
 	phone.ask("PATCH", "/me/preferences", body{"theme": "pink"}, nil, 400)
-	want := Preferences{Words: []string{"outage"}, Language: "de"}
+	want := view.Preferences{Words: []string{"outage"}, Language: "de"}
 	if got := laptop.want("me").Me.Preferences; fmt.Sprint(*got) != fmt.Sprint(want) {
 		t.Errorf("on the laptop: %+v", got)
 	}

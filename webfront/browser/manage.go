@@ -10,6 +10,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 // Place is a category in which the user may create rooms.
@@ -85,7 +86,7 @@ func (c *call) roomDetails() error {
 
 // changedRoom is the answer to the change of a room.
 type changedRoom struct {
-	Room
+	view.Room
 	// LessCovered says that a move has lowered the room's compliance coverage. Legal holds do not count.
 	LessCovered bool `json:"less_covered,omitempty"`
 }

@@ -5,6 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 func TestManagerIsWarnedOfLessCoverage(t *testing.T) {
@@ -17,7 +18,7 @@ func TestManagerIsWarnedOfLessCoverage(t *testing.T) {
 	held, _ := h.State().CategoryByName("Held")
 	h.Must(t, root, &chat.SetHold{Hold: "case", Info: event.HoldInfo{Categories: []event.CategoryID{held.ID}}})
 	alice := h.tab(t).signIn("alice")
-	var made Room
+	var made view.Room
 	create := body{"name": "Garden", "category": "Chatter", "managers": body{"set": []string{"alice"}}}
 	alice.ask("POST", "/rooms", create, &made, 200)
 	for _, category := range []string{"Books", "Chatter", "Held", "Free"} {

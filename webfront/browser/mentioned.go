@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/mentions"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // The list of mentions has the unseen ones, and is filled up with others.
@@ -159,8 +159,8 @@ func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, query m
 }
 
 // hits returns what a recorded search shows.
-func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
-	all := []Hit{}
+func (c *call) hits(st *chat.State, shown []gate.Hit) ([]view.Hit, error) {
+	all := []view.Hit{}
 	for i := range shown {
 		h := &shown[i]
 		m, err := c.found(h.Room, &h.Message)
@@ -169,20 +169,20 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 		}
 		view.SetMyGroups(st, &m, c.in.User)
 		r, _ := st.Room(h.Room)
-		all = append(all, Hit{Room: h.Room, Name: gate.RoomName(st, &r, c.ticket.User), Message: m, Offset: h.Offset,
+		all = append(all, view.Hit{Room: h.Room, Name: gate.RoomName(st, &r, c.ticket.User), Message: m, Offset: h.Offset,
 			Excerpts: h.Excerpts})
 	}
 	return all, c.addRoots(all)
 }
 
 // addRoots says of each reply among some hits which message begins its thread.
-func (c *call) addRoots(hits []Hit) error {
+func (c *call) addRoots(hits []view.Hit) error {
 	for i := range hits {
 		m := &hits[i].Message
 		if m.ReplyTo == 0 {
 			continue
 		}
-		one := []Message{*m}
+		one := []view.Message{*m}
 		if err := c.addThreads(hits[i].Room, one, []uint64{m.ID}); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/view"
 )
 
 // mentioned reads everything: the projection has a test of its own.
@@ -114,7 +115,7 @@ func TestMessageNamesTheGroupsOfItsReader(t *testing.T) {
 		var found Found
 		reader.ask("GET", "/rooms/"+string(lobby)+"/history", nil, &page, 200)
 		reader.ask("GET", "/messages?text=sell", nil, &found, 200)
-		for i, m := range []Message{*reader.want("message").Message, page.Messages[0], found.Hits[0].Message} {
+		for i, m := range []view.Message{*reader.want("message").Message, page.Messages[0], found.Hits[0].Message} {
 			if !slices.Equal(m.MyGroups, want) {
 				t.Errorf("form %d of the message has the groups %v, want %v", i, m.MyGroups, want)
 			}

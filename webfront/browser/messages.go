@@ -12,18 +12,18 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
 	"parley/webfront/browser/internal/webhook"
+	"parley/webfront/browser/view"
 )
 
 // Post is the body of a request to post a message.
 type Post struct {
 	// Key identifies the message. A request that is repeated with the same key, on any node, posts once; another
 	// request with that key is a conflict.
-	Key   string `json:"key"`
-	Text  string `json:"text"`
-	Alert bool   `json:"alert,omitempty"`
-	Files []File `json:"files,omitempty"` // uploaded before
+	Key   string      `json:"key"`
+	Text  string      `json:"text"`
+	Alert bool        `json:"alert,omitempty"`
+	Files []view.File `json:"files,omitempty"` // uploaded before
 	event.Traits
 
 	Story bool   `json:"story,omitempty"` // a longer text, with a title
@@ -214,6 +214,6 @@ type storedPost struct {
 	// OK is for programs that were made for Slack, which take an answer without it for a failure.
 	OK bool `json:"ok"`
 	// Outside are mentioned or written to, but cannot read the room and are not told.
-	Outside  []Person `json:"outside,omitempty"`
-	InThread bool     `json:"in_thread,omitempty"` // as in Message
+	Outside  []view.Person `json:"outside,omitempty"`
+	InThread bool          `json:"in_thread,omitempty"` // as in Message
 }

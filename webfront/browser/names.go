@@ -13,7 +13,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // suggestion is whom a user can mention.
@@ -186,7 +186,7 @@ func (c *call) suggestGroups(
 		return nil
 	}
 	add := func(address, name string) {
-		group := view.Profile{Person: Person{Address: address, Name: name}}
+		group := view.Profile{Person: view.Person{Address: address, Name: name}}
 		groups = append(groups, suggestion{Profile: group, Mention: "@" + address, Group: true})
 	}
 	if typed.Empty() || typed.Rank(string(spans.Here)) <= namematch.Beginning {

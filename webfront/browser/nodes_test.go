@@ -8,6 +8,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // lagging is a node that stays at an old state until it hears from the leader.
@@ -53,7 +55,7 @@ func TestNodeBehind(t *testing.T) {
 		t.Error("suggestions have cost a request to the leader")
 	}
 	alice.ask("GET", "/rooms", nil, &listed, 200)
-	if !slices.ContainsFunc(listed.Rooms, func(r Room) bool { return r.Name == "New" }) {
+	if !slices.ContainsFunc(listed.Rooms, func(r view.Room) bool { return r.Name == "New" }) {
 		t.Errorf("the list lacks the new room: %+v", listed)
 	}
 }
@@ -67,7 +69,7 @@ func TestCutOffNode(t *testing.T) {
 	alice.listen()
 	cut.Store(true)
 	defer time.AfterFunc(time.Minute, h.server.CloseClientConnections).Stop()
-	var last Told
+	var last pagestream.Told
 	for last = range alice.events {
 	}
 	if last.Type != "end" || last.Reason != "no_leader" {

@@ -27,6 +27,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/notify"
 )
 
@@ -90,7 +91,7 @@ func TestNotifications(t *testing.T) {
 		g, _ := h.State().CategoryByName("General")
 		g.Info.Direct = true
 		h.Must(t, root, &chat.ChangeCategory{ID: g.ID, Info: g.Info})
-		var direct Room
+		var direct view.Room
 		alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
 		alice.says(direct.ID, "the first one")
 		if got := bob.notified(heard); got != "all" {

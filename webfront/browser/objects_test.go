@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // A text that the page has of a room is that of the room. A new one fails here until roomOf has it.
 func TestTextsOfRooms(t *testing.T) {
-	shown := reflect.TypeFor[Room]()
+	shown := reflect.TypeFor[view.Room]()
 	for i := range shown.NumField() {
 		var r chat.Room
 		of := reflect.ValueOf(&r.Info).Elem().FieldByName(shown.Field(i).Name)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"parley/internal/testutil/openapi"
+	"parley/webfront/browser/view"
 )
 
 // botAPIFile is the bot API's part of webfront/admin/openapi.yaml.
@@ -32,14 +33,14 @@ type botOperation struct {
 
 // botNewMessage has the fields that package hook reads from a body of JSON.
 type botNewMessage struct {
-	Text       string `json:"text" doc:"may contain markup"`
-	Alert      bool   `json:"alert" doc:"high importance"`
-	ReplyTo    uint64 `json:"reply_to" doc:"id of the message that this one answers"`
-	ThreadOnly bool   `json:"thread_only" doc:"the reply is shown only in its thread"`
-	Story      bool   `json:"story" doc:"with a title: a story, which may be longer than a message"`
-	Title      string `json:"title"`
-	Files      []File `json:"files" doc:"the field file from the answer to each upload"`
-	Key        string `json:"key" doc:"as the header Idempotency-Key"`
+	Text       string      `json:"text" doc:"may contain markup"`
+	Alert      bool        `json:"alert" doc:"high importance"`
+	ReplyTo    uint64      `json:"reply_to" doc:"id of the message that this one answers"`
+	ThreadOnly bool        `json:"thread_only" doc:"the reply is shown only in its thread"`
+	Story      bool        `json:"story" doc:"with a title: a story, which may be longer than a message"`
+	Title      string      `json:"title"`
+	Files      []view.File `json:"files" doc:"the field file from the answer to each upload"`
+	Key        string      `json:"key" doc:"as the header Idempotency-Key"`
 }
 
 var versionParameter = map[string]string{"version": "the id of the newest version that the bot has seen"}
@@ -58,7 +59,7 @@ var botRoomOperations = map[string]botOperation{
 		query: map[string]string{"before": "the field earlier of the previous answer"}},
 	"PUT /messages/{message}/reactions/{emoji}":    {id: "React", summary: "React to a message"},
 	"DELETE /messages/{message}/reactions/{emoji}": {id: "Unreact", summary: "Take a reaction back"},
-	"GET /history": {id: "ReadMessages", summary: "Some messages, by their ids", out: map[string][]Message{},
+	"GET /history": {id: "ReadMessages", summary: "Some messages, by their ids", out: map[string][]view.Message{},
 		query: map[string]string{"ids": "separated by commas"}},
 	"GET /pins":              {id: "ListPins", summary: "The ids of the pinned messages", out: map[string][]uint64{}},
 	"PUT /pins/{message}":    {id: "Pin", summary: "Pin a message"},

@@ -7,7 +7,7 @@ import (
 	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // setPreferences changes those that the request has.
@@ -18,10 +18,10 @@ func (c *call) setPreferences() error {
 		Language *string       `json:"language"`
 		Notify   *event.Notify `json:"notify"`
 
-		DoNotDisturbUntil *string       `json:"do_not_disturb_until"` // empty: off
-		QuietHours        *QuietHours   `json:"quiet_hours"`          // empty: none
-		Save              *SavedMessage `json:"save"`
-		Unsave            *SavedMessage `json:"unsave"`
+		DoNotDisturbUntil *string            `json:"do_not_disturb_until"` // empty: off
+		QuietHours        *view.QuietHours   `json:"quiet_hours"`          // empty: none
+		Save              *view.SavedMessage `json:"save"`
+		Unsave            *view.SavedMessage `json:"unsave"`
 
 		NoMail         *bool   `json:"no_mail"`
 		ClientLanguage *string `json:"client_language"`
@@ -30,8 +30,8 @@ func (c *call) setPreferences() error {
 		Collapse string `json:"collapse"` // the id of a section
 		Expand   string `json:"expand"`
 
-		Remind   *view.Reminder `json:"remind"`
-		Unremind *SavedMessage  `json:"unremind"`
+		Remind   *view.Reminder     `json:"remind"`
+		Unremind *view.SavedMessage `json:"unremind"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 func accountOf(name string) event.Principal {
@@ -181,7 +181,7 @@ func TestDoNotDisturbSilencesNotifications(t *testing.T) {
 	tokyo := sure(time.LoadLocation("Asia/Tokyo"))
 	hours := func(from, to time.Duration) body {
 		clock := func(d time.Duration) string { return h.Now().UTC().Add(d).In(tokyo).Format("15:04") }
-		return body{"quiet_hours": QuietHours{From: clock(from), To: clock(to), Zone: tokyo.String()}}
+		return body{"quiet_hours": view.QuietHours{From: clock(from), To: clock(to), Zone: tokyo.String()}}
 	}
 	for _, c := range []struct {
 		name   string
@@ -209,10 +209,10 @@ func TestDirectConversationNamesWhoHasLeft(t *testing.T) {
 	general.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
 	alice := h.tab(t).signIn("alice")
-	var group Room
+	var group view.Room
 	alice.ask("POST", "/direct", body{"with": []string{"bob", "carol"}}, &group, 200)
 	alice.listen()
-	namesOf := func(people []Person) (all []string) {
+	namesOf := func(people []view.Person) (all []string) {
 		for _, p := range people {
 			all = append(all, p.Name)
 		}
@@ -233,7 +233,7 @@ func TestDirectConversationNamesWhoHasLeft(t *testing.T) {
 		h.Must(t, root, c.change)
 		changed := h.State().Offset()
 		h.front.tick(time.Now())
-		var got Room
+		var got view.Room
 		for got.Offset < changed {
 			got = alice.want("room").Rooms[0]
 		}
@@ -241,7 +241,7 @@ func TestDirectConversationNamesWhoHasLeft(t *testing.T) {
 			t.Errorf("after %+v the conversation is %q with %v, of whom %v have left",
 				c.change, got.Name, got.With, got.Left)
 		}
-		var sent struct{ Outside []Person }
+		var sent struct{ Outside []view.Person }
 		alice.ask("POST", "/rooms/"+string(group.ID)+"/posts", Post{Key: fmt.Sprint(changed), Text: "@bob"}, &sent, 200)
 		if !slices.Equal(namesOf(sent.Outside), c.left) {
 			t.Errorf("after %+v the author is warned of %v", c.change, sent.Outside)
@@ -288,7 +288,7 @@ func TestWhoHasLeftStaysWithinBarriers(t *testing.T) {
 	general.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
 	alice := h.tab(t).signIn("alice")
-	var withBob, withAll Room
+	var withBob, withAll view.Room
 	alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &withBob, 200)
 	alice.ask("POST", "/direct", body{"with": []string{"bob", "carol", "dave"}}, &withAll, 200)
 	group := func(name string, members ...event.Principal) event.Principal {
@@ -331,7 +331,7 @@ func TestWhoHasLeftStaysWithinBarriers(t *testing.T) {
 	h.Must(t, root, &chat.RemoveUser{User: accountOf("carol")})
 	h.Must(t, root, &chat.RemoveUser{User: accountOf("dave")})
 	expectLeft("alice", "with all removed", "[Carol Dave]")
-	var sent struct{ Outside []Person }
+	var sent struct{ Outside []view.Person }
 	alice.ask("POST", "/rooms/"+string(withBob.ID)+"/posts", Post{Key: "k", Text: "hello"}, &sent, 200)
 	if len(sent.Outside) != 1 {
 		t.Errorf("Alice is warned that %v cannot read her message, want Bob", sent.Outside)

@@ -14,7 +14,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 const directoryPage = 50 // people

@@ -12,7 +12,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 func (h *house) addPerson(t *testing.T, account, name string) {

@@ -12,7 +12,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/notices"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -48,7 +48,7 @@ func (c *call) answered(room event.RoomID, id uint64) (uint64, error) {
 
 // some reads messages that need not follow each other, each with its newest version in the place of the first. Those that are not
 // kept are missing.
-func (c *call) some(room event.RoomID, ids []uint64) ([]Message, error) {
+func (c *call) some(room event.RoomID, ids []uint64) ([]view.Message, error) {
 	firsts, wanted := map[uint64]*history.Message{}, []uint64{}
 	for _, id := range ids {
 		first, newest, err := c.ends(room, id)
@@ -63,7 +63,7 @@ func (c *call) some(room event.RoomID, ids []uint64) ([]Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, out := c.front.cfg.Pool.State(), []Message{}
+	st, out := c.front.cfg.Pool.State(), []view.Message{}
 	for i := range list {
 		switch m := &list[i]; {
 		case m.Newest != 0:
@@ -105,7 +105,7 @@ func (c *call) readSome() error {
 	if err != nil {
 		return err
 	}
-	return answer.JSON(c.w, http.StatusOK, map[string][]Message{"messages": list})
+	return answer.JSON(c.w, http.StatusOK, map[string][]view.Message{"messages": list})
 }
 
 // botPins answers with the ids of the pinned messages.
@@ -123,7 +123,7 @@ type heardAct struct {
 	Type    string       `json:"type"` // reacted or pinned
 	Room    event.RoomID `json:"room"`
 	Message uint64       `json:"message"`
-	By      Person       `json:"by"`
+	By      view.Person  `json:"by"`
 	At      time.Time    `json:"at"`
 	Emoji   string       `json:"emoji,omitempty"`
 	Undone  bool         `json:"undone,omitempty"`

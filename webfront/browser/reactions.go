@@ -12,12 +12,12 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // annotate gives messages that the user has read their reactions, pins and threads.
 // A correction gets those of its first version.
-func (c *call) annotate(room event.RoomID, list []Message) error {
+func (c *call) annotate(room event.RoomID, list []view.Message) error {
 	ids := make([]uint64, len(list))
 	for i := range list {
 		ids[i] = cmp.Or(list[i].Replaces, list[i].ID)

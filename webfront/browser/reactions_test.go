@@ -12,10 +12,11 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 // chips returns reactions as a line, with a star for the user's own.
-func chips(r *Reactions) string {
+func chips(r *view.Reactions) string {
 	var all []string
 	for i := 0; r != nil && i < len(r.List); i++ {
 		x := r.List[i]

@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/notify"
 )
 
@@ -66,7 +67,7 @@ func TestRemindersArePushedOnce(t *testing.T) {
 	wantAfter("the second of two", time.Minute/2, second)
 
 	remind(lobby)
-	last := SavedMessage{Room: lobby, Message: h.State().Preferences(aliceURI).Saved[0].Message}
+	last := view.SavedMessage{Room: lobby, Message: h.State().Preferences(aliceURI).Saved[0].Message}
 	alice.ask("PATCH", "/me/preferences", body{"unremind": last}, nil, 200)
 	wantAfter("removed", untilDue)
 

@@ -11,7 +11,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -51,20 +51,20 @@ func (c *call) showRoom(id event.RoomID) error {
 }
 
 // presentRoom returns a room as the user sees it now.
-func (c *call) presentRoom(id event.RoomID) (Room, error) {
+func (c *call) presentRoom(id event.RoomID) (view.Room, error) {
 	st := c.front.cfg.Pool.State()
 	r, ok := st.Room(id)
 	if !ok || apart.KeptOut(st, id, c.ticket.User) {
-		return Room{}, chat.Refuse(chat.CodeNotFound, "there is no such room")
+		return view.Room{}, chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
 	return view.RoomOf(st, &r, c.ticket.User), nil
 }
 
 // Inside is a room that the user has entered.
 type Inside struct {
-	Room   Room     `json:"room"`
-	People []Person `json:"people"`         // who is there; empty if too many are
-	Many   bool     `json:"many,omitempty"` // too many people to list
+	Room   view.Room     `json:"room"`
+	People []view.Person `json:"people"`         // who is there; empty if too many are
+	Many   bool          `json:"many,omitempty"` // too many people to list
 
 	Members int `json:"members,omitempty"` // the total of GET members; in a large room up to 30 seconds old
 }

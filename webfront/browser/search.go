@@ -20,12 +20,13 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/topicfeeds"
 )
 
 // Found is the answer to a search for messages, newest first.
 type Found struct {
-	Hits []Hit `json:"hits"`
+	Hits []view.Hit `json:"hits"`
 	// Before continues the search, 0: there is nothing more.
 	Before event.Offset `json:"before,omitempty"`
 	// Incomplete says why hits may be missing: index_behind, or time_over, after which Before goes on.
@@ -128,7 +129,7 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 	if len(searched) > 0 {
 		hits, files, err = c.find(ctx, st, ask, scope)
 	}
-	out := Found{Hits: []Hit{}, Hint: words.Hint(asked.Text)}
+	out := Found{Hits: []view.Hit{}, Hint: words.Hint(asked.Text)}
 	if asked.Doubt != nil {
 		out.Doubt = asked.Doubt.Error()
 	}
@@ -166,7 +167,7 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 }
 
 // presentHits is hits without what has gone while the record was written. Streams tell only of later changes.
-func (c *call) presentHits(recorded []gate.Hit) ([]Hit, error) {
+func (c *call) presentHits(recorded []gate.Hit) ([]view.Hit, error) {
 	st := c.front.cfg.Pool.State()
 	var shown []gate.Hit
 	for i := range recorded {

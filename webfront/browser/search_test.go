@@ -7,6 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 func TestZoneOfDays(t *testing.T) {
@@ -43,7 +44,7 @@ func TestSearchInADirectConversation(t *testing.T) {
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
 	alice := h.tab(t).signIn("alice")
 	for text, with := range map[string][]string{"budget for two": {"bob"}, "budget for three": {"bob", "carol"}} {
-		var opened Room
+		var opened view.Room
 		alice.ask("POST", "/direct", map[string][]string{"with": with}, &opened, 200)
 		alice.ask("POST", "/rooms/"+string(opened.ID)+"/posts", Post{Key: text, Text: text}, nil, 200)
 	}

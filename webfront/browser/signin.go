@@ -9,7 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/signin"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 func (f *Front) newAuth() *signin.Service {
@@ -101,14 +101,14 @@ func asFactorRequest(handle func(*signin.FactorRequest) error) func(*call) error
 
 // Offer says how a client can sign in.
 type Offer struct {
-	Domain string `json:"domain"`
-	Me     *Me    `json:"me,omitempty"` // the browser has signed in
+	Domain string   `json:"domain"`
+	Me     *view.Me `json:"me,omitempty"` // the browser has signed in
 	// SignIn is the id of that sign-in.
 	SignIn event.SignInID `json:"sign_in,omitempty"`
 	// Challenge says that the browser has passed the first step of a sign-in, and must show a second factor.
-	Challenge *Challenge `json:"challenge,omitempty"`
+	Challenge *signin.Challenge `json:"challenge,omitempty"`
 	// Users can sign in without a password. Only clients on the sandbox's own host are told.
-	Users []Person `json:"users,omitempty"`
+	Users []view.Person `json:"users,omitempty"`
 	// Kerberos says that a browser can sign in with its ticket.
 	Kerberos bool `json:"kerberos,omitempty"`
 	// Provider is the name of another service through which users can sign in.

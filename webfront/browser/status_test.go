@@ -8,7 +8,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 func TestStatusEnds(t *testing.T) {
@@ -16,7 +16,7 @@ func TestStatusEnds(t *testing.T) {
 	alice, tomorrow := h.tab(t).signIn("alice"), time.Now().Add(24*time.Hour)
 	want := func(change body, status string, ends bool) {
 		t.Helper()
-		var me Me
+		var me view.Me
 		alice.ask("PATCH", "/me/profile", change, &me, 200)
 		if me.Status != status || (me.StatusUntil != nil) != ends {
 			t.Errorf("after %v, the status is %q until %v", change, me.Status, me.StatusUntil)
@@ -52,7 +52,7 @@ func TestStatusStaysWithinBarriers(t *testing.T) {
 	general.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
 	h.tab(t).signIn("bob").ask("PATCH", "/me/profile", body{"status": "At Fabrikam"}, nil, 200)
-	var direct Room
+	var direct view.Room
 	h.tab(t).signIn("alice").ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
 	if direct.Partner == nil || direct.Partner.Status != "At Fabrikam" {
 		t.Errorf("the conversation has the profile %+v", direct.Partner)

@@ -13,6 +13,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // stuck is the connection of a client that reads nothing while the lock is held.
@@ -185,7 +187,7 @@ func TestStartLeavesNoGapAndNoDouble(t *testing.T) {
 			h.Must(t, bob, &chat.Post{Room: lobby, Text: "@alice"})
 		}
 	}()
-	pages, programs := map[*tab]Told{}, []func() Heard{}
+	pages, programs := map[*tab]pagestream.Told{}, []func() Heard{}
 	for range turn {
 		page := &tab{t: t, h: h, client: first.client}
 		pages[page] = page.listen()
@@ -222,7 +224,7 @@ func TestListFollowsRights(t *testing.T) {
 	expect := func(what, kind string, id event.RoomID) {
 		t.Helper()
 		h.front.tick(time.Now())
-		for got := alice.want(kind); !slices.Contains(got.Gone, id) && !slices.ContainsFunc(got.Rooms, func(r Room) bool { return r.ID == id }); {
+		for got := alice.want(kind); !slices.Contains(got.Gone, id) && !slices.ContainsFunc(got.Rooms, func(r view.Room) bool { return r.ID == id }); {
 			t.Logf("%s: %+v", what, got)
 			got = alice.want(kind)
 		}

@@ -9,7 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // spansOf returns the spans of a stored message.
@@ -42,7 +42,7 @@ func (f *Front) parseText(st *chat.State, room event.RoomID, m *history.Message)
 
 // outsiders returns whom spans mention in a room that they cannot read. For a direct conversation it adds the people
 // who have left, and those whom an information barrier keeps out.
-func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Person) {
+func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []view.Person) {
 	meant := spans.Mentioned(all)
 	if r, _ := st.Room(room); r.Info.Direct != 0 {
 		_, people = view.Others(st, &r, "")
@@ -62,6 +62,6 @@ func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Pe
 }
 
 // mentionsByName reports whether a message names a user, and not only a group that contains the user.
-func mentionsByName(m *Message, user event.Principal) bool {
+func mentionsByName(m *view.Message, user event.Principal) bool {
 	return slices.Contains(spans.Mentioned(m.Spans), user)
 }

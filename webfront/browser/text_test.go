@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 )
 
 func principalOf(name string) event.Principal {
@@ -103,9 +104,9 @@ func TestGroupsAndSuggestions(t *testing.T) {
 	tells("@bob", "@here", "@Build Team")
 	suggests("team", "")
 
-	var got struct{ Outside []Person }
+	var got struct{ Outside []view.Person }
 	alice.ask("POST", ops+"/posts", Post{Key: "outside", Text: "@bea, @bob, @bea"}, &got, 200)
-	if !slices.Equal(got.Outside, []Person{{Address: "bea@contoso.test", Name: "Bea"}}) {
+	if !slices.Equal(got.Outside, []view.Person{{Address: "bea@contoso.test", Name: "Bea"}}) {
 		t.Errorf("not told: %v", got.Outside)
 	}
 }

@@ -13,15 +13,15 @@ import (
 	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // Thread is a message with all replies to it and to those replies.
 type Thread struct {
-	Root     uint64    `json:"root"`              // id of the first message, which may be gone
-	Messages []Message `json:"messages"`          // that message and the replies, oldest first
-	Earlier  uint64    `json:"earlier,omitempty"` // there are more replies before this one
-	Replies  *Replies  `json:"replies,omitempty"` // of the whole thread
+	Root     uint64         `json:"root"`              // id of the first message, which may be gone
+	Messages []view.Message `json:"messages"`          // that message and the replies, oldest first
+	Earlier  uint64         `json:"earlier,omitempty"` // there are more replies before this one
+	Replies  *view.Replies  `json:"replies,omitempty"` // of the whole thread
 
 	Followed *view.FollowedThread `json:"followed,omitempty"` // what it is to the user
 	Outline  []view.OutlinedReply `json:"outline,omitempty"`  // with outline=true: others' replies before Earlier
@@ -29,13 +29,13 @@ type Thread struct {
 
 // ListedThread is a thread that the user follows.
 type ListedThread struct {
-	Room    event.RoomID `json:"room"`
-	Name    string       `json:"name"`
-	Root    uint64       `json:"root"`
-	Replies int64        `json:"replies"`
-	Recent  []uint64     `json:"recent"`          // ids of the newest replies
-	First   *Message     `json:"first,omitempty"` // nil: it is deleted or removed
-	Last    *Message     `json:"last,omitempty"`
+	Room    event.RoomID  `json:"room"`
+	Name    string        `json:"name"`
+	Root    uint64        `json:"root"`
+	Replies int64         `json:"replies"`
+	Recent  []uint64      `json:"recent"`          // ids of the newest replies
+	First   *view.Message `json:"first,omitempty"` // nil: it is deleted or removed
+	Last    *view.Message `json:"last,omitempty"`
 
 	Followed view.FollowedThread `json:"followed"`
 }
@@ -48,7 +48,7 @@ const (
 func errNoThreads() error { return chat.Refuse(chat.CodeNotFound, "this server keeps no threads") }
 
 // addThreads gives each reply of a list its root, and each root its summary. ids are those of first versions.
-func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error {
+func (c *call) addThreads(room event.RoomID, list []view.Message, ids []uint64) error {
 	roots, sums, err := c.front.reader.ThreadsOf(c.r.Context(), room, ids)
 	var threadOnly []uint64
 	for i := range list {
@@ -161,7 +161,7 @@ func (c *call) outlineEarlier(room event.RoomID, page *Thread) ([]view.OutlinedR
 
 // threadMessages reads the root of a thread and some of its replies, in that order. The root can have been imported
 // after them, and the first version of a reply can have expired.
-func (c *call) threadMessages(room event.RoomID, root uint64, replies []uint64) ([]Message, error) {
+func (c *call) threadMessages(room event.RoomID, root uint64, replies []uint64) ([]view.Message, error) {
 	timeline, err := c.front.reader.Timeline(c.r.Context())
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (c *call) threadMessages(room event.RoomID, root uint64, replies []uint64) 
 			list[i].Thread = root
 		}
 	}
-	slices.SortFunc(list, func(a, b Message) int { // the root has no Thread
+	slices.SortFunc(list, func(a, b view.Message) int { // the root has no Thread
 		return cmp.Or(cmp.Compare(a.Thread, b.Thread), cmp.Compare(a.ID, b.ID))
 	})
 	return list, err
@@ -309,7 +309,7 @@ func (c *call) listThreads() error {
 }
 
 // readEnds reads the first and the last message of some threads, and records that.
-func (c *call) readEnds(ctx context.Context, own []ownThread) ([]Hit, error) {
+func (c *call) readEnds(ctx context.Context, own []ownThread) ([]view.Hit, error) {
 	t, err := c.front.reader.Timeline(ctx)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // replies answers a message, and returns the id of the reply.

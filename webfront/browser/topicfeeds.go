@@ -17,6 +17,7 @@ import (
 	"parley/projections/chat"
 	"parley/search"
 	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/view"
 	"parley/webfront/internal/topicfeeds"
 )
 
@@ -34,7 +35,7 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 	if i < 0 {
 		return chat.Refuse(chat.CodeNotFound, "there is no such topic feed")
 	}
-	out := Found{Hits: []Hit{}}
+	out := Found{Hits: []view.Hit{}}
 	feed, err := topicfeeds.Compile(st, user, &all[i], c.front.reader.Names)
 	if err == nil {
 		out, err = c.topicFeedPage(st, feed)
@@ -118,7 +119,7 @@ func (c *call) seeTopicFeed() error {
 
 // matchTexts is the answer of readMatches.
 type matchTexts struct {
-	Hits        []Hit          `json:"hits"`
+	Hits        []view.Hit     `json:"hits"`
 	FailedRooms []event.RoomID `json:"failed_rooms,omitempty"` // ask for their matches again
 }
 
@@ -127,7 +128,7 @@ type matchTexts struct {
 // recorded already.
 func (c *call) readMatches() error {
 	var in struct {
-		Matches []SavedMessage `json:"matches"`
+		Matches []view.SavedMessage `json:"matches"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err

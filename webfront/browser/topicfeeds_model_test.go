@@ -11,6 +11,7 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/view"
 )
 
 // deskDay changes a pool at random. Alice writes, and Bob watches.
@@ -20,8 +21,8 @@ type deskDay struct {
 	random     *rand.Rand
 	alice, bob *tab
 	places     []event.RoomID
-	posts      []SavedMessage // Alice's that are untouched
-	undo       catchUpUndo    // of Bob's last Mark all as read
+	posts      []view.SavedMessage // Alice's that are untouched
+	undo       catchUpUndo         // of Bob's last Mark all as read
 }
 
 func pickOne[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
@@ -47,7 +48,7 @@ func (d *deskDay) step() {
 	default:
 		var out Committed
 		d.alice.ask("POST", fmt.Sprintf("/rooms/%s/posts", place), d.draft(), &out, 200)
-		d.posts = append(d.posts, SavedMessage{Room: place, Message: out.ID})
+		d.posts = append(d.posts, view.SavedMessage{Room: place, Message: out.ID})
 	}
 }
 
@@ -78,7 +79,7 @@ func (d *deskDay) read(place event.RoomID) {
 }
 
 // isNew is the rule for a hit of a topic feed.
-func (d *deskDay) isNew(id string, hit *Hit) bool {
+func (d *deskDay) isNew(id string, hit *view.Hit) bool {
 	st, bob := d.State(), accountOf("bob")
 	room, _ := st.Room(hit.Room)
 	mark := st.Mark(bob, hit.Room)
@@ -90,7 +91,7 @@ func (d *deskDay) isNew(id string, hit *Hit) bool {
 }
 
 // isForeign reports whether the built-in topic feeds leave a room out.
-func (d *deskDay) isForeign(message SavedMessage, _ Hit) bool {
+func (d *deskDay) isForeign(message view.SavedMessage, _ view.Hit) bool {
 	st, bob := d.State(), accountOf("bob")
 	room, _ := st.Room(message.Room)
 	return !st.Listed(&room, bob) || st.Mark(bob, room.ID).Notify == event.NotifyNone
@@ -155,7 +156,7 @@ func (d *deskDay) compare(live *feedTab, other *tab, queries map[string]string) 
 		}
 	}
 	isSame := func(a, b hitsByMessage) bool {
-		return maps.EqualFunc(a, b, func(x, y Hit) bool {
+		return maps.EqualFunc(a, b, func(x, y view.Hit) bool {
 			return x.Offset == y.Offset && x.Message.Text == y.Message.Text && x.Message.Thread == y.Message.Thread
 		})
 	}

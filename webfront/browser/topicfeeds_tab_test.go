@@ -11,7 +11,8 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/search"
-	"parley/webfront/browser/internal/pagestream"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // indexedPool has the real search index.
@@ -54,11 +55,11 @@ func newIndexedHouse(t *testing.T) (*house, *indexedPool) {
 }
 
 // hitsByMessage has hits by the first versions of their messages.
-type hitsByMessage map[SavedMessage]Hit
+type hitsByMessage map[view.SavedMessage]view.Hit
 
-func (all hitsByMessage) add(hits ...Hit) {
+func (all hitsByMessage) add(hits ...view.Hit) {
 	for _, hit := range hits {
-		all[SavedMessage{Room: hit.Room, Message: hit.Message.ID}] = hit
+		all[view.SavedMessage{Room: hit.Room, Message: hit.Message.ID}] = hit
 	}
 }
 
@@ -135,7 +136,7 @@ func (f *feedTab) newIn(id string, room event.RoomID) (ids []uint64) {
 	return ids
 }
 
-func (f *feedTab) apply(told *Told) {
+func (f *feedTab) apply(told *pagestream.Told) {
 	if told.Type == "topic_counts" {
 		f.counts, f.hasCounted = told.Counts, !told.Counting
 		maps.Copy(f.fresh, told.New)
@@ -145,7 +146,7 @@ func (f *feedTab) apply(told *Told) {
 			f.load(id)
 		} else if told.Type == "revised" {
 			for _, message := range told.Messages {
-				delete(shown, SavedMessage{Room: told.Room, Message: message})
+				delete(shown, view.SavedMessage{Room: told.Room, Message: message})
 			}
 		}
 	}
@@ -153,9 +154,9 @@ func (f *feedTab) apply(told *Told) {
 		f.arrived++
 		var read Found
 		if match.Hit != nil {
-			read.Hits = []Hit{*match.Hit}
+			read.Hits = []view.Hit{*match.Hit}
 		} else if len(f.open) > 0 {
-			wanted := []SavedMessage{{Room: match.Room, Message: match.Message}}
+			wanted := []view.SavedMessage{{Room: match.Room, Message: match.Message}}
 			f.ask("POST", "/me/topic-matches", body{"matches": wanted}, &read, 200)
 		}
 		for _, id := range match.TopicFeeds {

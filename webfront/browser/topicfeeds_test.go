@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/view"
 )
 
 func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
@@ -24,7 +25,7 @@ func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
 	bob.inLobby("enter")
 	live.wantCounts(nil)
 	searches := indexed.searches.Load()
-	secret := SavedMessage{Room: h.rooms["Deal"], Message: alice.says(h.rooms["Deal"], "a secret bond")}
+	secret := view.SavedMessage{Room: h.rooms["Deal"], Message: alice.says(h.rooms["Deal"], "a secret bond")}
 	alice.says(h.rooms["Lobby"], "a bond that his session receives")
 	alice.says(hall, "lunch")
 	id := alice.says(hall, "a bond elsewhere")
@@ -39,7 +40,7 @@ func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
 		t.Errorf("the record is %+v", events[0])
 	}
 	var found Found
-	bob.ask("POST", "/me/topic-matches", body{"matches": []SavedMessage{secret}}, &found, 200)
+	bob.ask("POST", "/me/topic-matches", body{"matches": []view.SavedMessage{secret}}, &found, 200)
 	if len(found.Hits) > 0 {
 		t.Errorf("Bob gets %v", found.Hits)
 	}
@@ -211,10 +212,10 @@ func TestImportedMatchesAreShownButNotNew(t *testing.T) {
 func TestMatchesOfManyRoomsAreReadAndRecorded(t *testing.T) {
 	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
-	var matches []SavedMessage
+	var matches []view.SavedMessage
 	for i := range 2 * roomsReadAtOnce {
 		id := h.open(t, fmt.Sprint("Desk ", i))[0]
-		matches = append(matches, SavedMessage{Room: id, Message: alice.says(id, fmt.Sprint("bond ", i))})
+		matches = append(matches, view.SavedMessage{Room: id, Message: alice.says(id, fmt.Sprint("bond ", i))})
 	}
 	var found Found
 	events := h.during(t, func() { bob.ask("POST", "/me/topic-matches", body{"matches": matches}, &found, 200) })
@@ -241,10 +242,10 @@ func (p *poolWithOneRead) Submit(request chat.Request, done func(chat.Outcome, e
 func TestFailedRoomHidesNoRecordedMatches(t *testing.T) {
 	h := newHouse(t)
 	alice := h.tab(t).signIn("alice")
-	var matches []SavedMessage
+	var matches []view.SavedMessage
 	for i := range roomsReadAtOnce + 1 {
 		id := h.open(t, fmt.Sprint("Desk ", i))[0]
-		matches = append(matches, SavedMessage{Room: id, Message: alice.says(id, "bond")})
+		matches = append(matches, view.SavedMessage{Room: id, Message: alice.says(id, "bond")})
 	}
 	h.restart(func(c *Config) { c.Pool = &poolWithOneRead{pool: h.pool} })
 	bob := h.tab(t).signIn("bob")
@@ -278,7 +279,7 @@ func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
 	alice.says(h.rooms["Lobby"], "bond")
 	want := func(query string, hits, lostRooms int) {
 		t.Helper()
-		var me Me
+		var me view.Me
 		bob.ask("GET", "/me", nil, &me, 200)
 		var got Found
 		bob.ask("GET", "/messages?topic_feed=deal", nil, &got, 200)
@@ -360,7 +361,7 @@ func TestTwoDevicesChangeSections(t *testing.T) {
 	laptop.ask("PATCH", "/me/sections/b", body{"before": "a"}, nil, 200)
 	phone.ask("PATCH", "/me/preferences", body{"collapse": "a"}, nil, 200)
 	laptop.ask("PATCH", "/me/preferences", body{"collapse": "b", "compact": true}, nil, 200)
-	var me Me
+	var me view.Me
 	phone.ask("PATCH", "/me/preferences", body{"expand": "b"}, &me, 200)
 	got, want := me.Preferences, fmt.Sprintf("[{b Credit %v} {a Rates %v}]", rooms[1:], rooms[:1])
 	if fmt.Sprint(got.Sections) != want || !got.Compact || !slices.Equal(got.Collapsed, []string{"a"}) {

@@ -10,7 +10,7 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 var update = flag.Bool("update", false, "write the types of the server's objects into the page's scripts")
@@ -20,13 +20,13 @@ var pageTypes = []struct {
 	of   reflect.Type
 	name string
 }{
-	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Preferences](), "Preferences"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
-	{reflect.TypeFor[Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[Message](), "Message"},
-	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
-	{reflect.TypeFor[Replies](), "Replies"}, {reflect.TypeFor[view.FollowedThread](), "FollowedThread"},
+	{reflect.TypeFor[view.Person](), "Person"}, {reflect.TypeFor[view.Preferences](), "Preferences"}, {reflect.TypeFor[view.Me](), "Me"}, {reflect.TypeFor[view.File](), "Shared"},
+	{reflect.TypeFor[view.Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[view.Message](), "Message"},
+	{reflect.TypeFor[view.Reaction](), "Reaction"}, {reflect.TypeFor[view.Reactions](), "Reactions"},
+	{reflect.TypeFor[view.Replies](), "Replies"}, {reflect.TypeFor[view.FollowedThread](), "FollowedThread"},
 	{reflect.TypeFor[view.Profile](), "Profile"},
 	{reflect.TypeFor[view.TopicFeed](), "TopicFeed"}, {reflect.TypeFor[view.Section](), "Section"},
-	{reflect.TypeFor[QuietHours](), "QuietHours"}, {reflect.TypeFor[SavedMessage](), "SavedMessage"},
+	{reflect.TypeFor[view.QuietHours](), "QuietHours"}, {reflect.TypeFor[view.SavedMessage](), "SavedMessage"},
 	{reflect.TypeFor[view.Reminder](), "Reminder"},
 }
 
@@ -37,7 +37,7 @@ func TestTypes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const start, end = "/**\n * Objects of webfront/browser/internal/view, written by make update.\n", " */\n"
+	const start, end = "/**\n * Objects of webfront/browser/view, written by make update.\n", " */\n"
 	before, rest, _ := strings.Cut(string(b), start)
 	_, after, ok := strings.Cut(rest, end)
 	if !ok {

@@ -10,7 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // This file reads a page of a room without counting its folded replies, so that a long thread does not fill the page.

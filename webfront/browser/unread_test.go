@@ -9,11 +9,11 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // wantUnread checks which of some ids the web client counts as unread in a room.
-func wantUnread(t *testing.T, r Room, among []uint64, want ...uint64) {
+func wantUnread(t *testing.T, r view.Room, among []uint64, want ...uint64) {
 	t.Helper()
 	got := slices.DeleteFunc(slices.Clone(among), func(id uint64) bool {
 		contains := func(run [2]uint64) bool { return run[0] <= id && id <= run[1] }
@@ -55,7 +55,7 @@ func TestMessagesClearedUnderAHoldAreNotUnread(t *testing.T) {
 		t.Fatal("the hold does not cover the room")
 	}
 	h.front.hub.Tick()
-	for r := (Room{}); len(r.Removed) == 0; {
+	for r := (view.Room{}); len(r.Removed) == 0; {
 		r = bob.want("room").Rooms[0]
 	}
 	wantUnread(t, bob.listen().Rooms[0], []uint64{cleared})

@@ -12,23 +12,24 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // oldMessage is posted n seconds after the year 2015 began.
-func oldMessage(n int) *transfer.Message {
-	return &transfer.Message{Room: oldRoom, MessageID: uint64(n), Author: "sip:yves@old.test", Text: fmt.Sprint("text ", n),
+func oldMessage(n int) *exportformat.Message {
+	return &exportformat.Message{Room: oldRoom, MessageID: uint64(n), Author: "sip:yves@old.test", Text: fmt.Sprint("text ", n),
 		PostedAt: time.Date(2015, 1, 1, 0, 0, n, 0, time.UTC).Format(time.RFC3339)}
 }
 
 // piece returns a converted file with the messages first to last of one room, and more rows.
 func piece(t *testing.T, first, last int, more ...any) *bytes.Reader {
-	rows := []any{&transfer.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
-		&transfer.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}}
+	rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+		&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}}
 	for n := first; n <= last; n++ {
 		rows = append(rows, oldMessage(n))
 	}
@@ -36,16 +37,16 @@ func piece(t *testing.T, first, last int, more ...any) *bytes.Reader {
 }
 
 // tallyOf is the Tally of these messages as docs/spec/export-format.md defines it.
-func tallyOf(first, last int) transfer.Tally {
+func tallyOf(first, last int) exportformat.Tally {
 	sum := sha256.New()
 	for n := first; n <= last; n++ {
 		text := oldMessage(n).Text
 		fmt.Fprintf(sum, "%d %d000000000 sip:yves@old.test 0 %d\n%s\n", n, 1420070400+n, len(text), text)
 	}
-	posted := func(n int) transfer.Posted {
-		return transfer.Posted{MessageID: uint64(n), PostedAt: strings.Replace(oldMessage(n).PostedAt, "Z", ".000000000Z", 1), Author: "sip:yves@old.test"}
+	posted := func(n int) exportformat.Posted {
+		return exportformat.Posted{MessageID: uint64(n), PostedAt: strings.Replace(oldMessage(n).PostedAt, "Z", ".000000000Z", 1), Author: "sip:yves@old.test"}
 	}
-	return transfer.Tally{Messages: last - first + 1, First: posted(first), Last: posted(last), SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
+	return exportformat.Tally{Messages: last - first + 1, First: posted(first), Last: posted(last), SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
 }
 
 // Each piece, and then the whole, is the same on both sides, also in a room where people talk.
@@ -88,8 +89,8 @@ func TestLeftOut(t *testing.T) {
 	p.Must(t, boss, &chat.RemoveMessages{Room: oldRoom, Messages: ref(1), Replace: true, Text: "no"})
 	edited := oldMessage(5)
 	edited.Text = "edited since"
-	empty := &transfer.Note{Room: oldRoom, What: transfer.RowMessage, Reason: "it has no text", Count: 2, LeftOut: true}
-	res, err := load(t, p, piece(t, 1, 4, edited, oldMessage(6), empty, &transfer.Source{Room: oldRoom, Messages: 8}), false)
+	empty := &exportformat.Note{Room: oldRoom, What: exportformat.RowMessage, Reason: "it has no text", Count: 2, LeftOut: true}
+	res, err := load(t, p, piece(t, 1, 4, edited, oldMessage(6), empty, &exportformat.Source{Room: oldRoom, Messages: 8}), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +105,7 @@ func TestLeftOut(t *testing.T) {
 	differ(t, reasons, []string{"2 it has no text[]", "1 " + history.Removed.String() + "[1 in Desk]", "1 " + history.Replaced.String() + "[2 in Desk]", "1 " + history.Differs.String() + "[5 in Desk]"})
 
 	head := p.Log.Head()
-	if _, err := load(t, p, piece(t, 1, 7, &transfer.Source{Room: oldRoom, Messages: 8}), false); err == nil || !strings.Contains(err.Error(), "the source has 8 messages") || p.Log.Head() != head {
+	if _, err := load(t, p, piece(t, 1, 7, &exportformat.Source{Room: oldRoom, Messages: 8}), false); err == nil || !strings.Contains(err.Error(), "the source has 8 messages") || p.Log.Head() != head {
 		t.Errorf("a converter has lost a message: %v", err)
 	}
 }
@@ -128,7 +129,7 @@ func TestCompareFindsFaults(t *testing.T) {
 			}
 			return out, err
 		}
-		res, err := transfer.Import(t.Context(), piece(t, 1, 3), to, false, func(string, int) {})
+		res, err := importer.Import(t.Context(), piece(t, 1, 3), to, false, func(string, int) {})
 		if !errors.Is(err, chat.ErrConflict) || len(res.Rooms) != 1 {
 			t.Fatalf("%d times: %+v, %v", times, res, err)
 		}
@@ -171,7 +172,7 @@ func TestWithoutTimeline(t *testing.T) {
 	to := target(admintest.New(t, ""))
 	to.Timeline = nil
 	for _, c := range []struct{ last, skipped int }{{2, 0}, {3, 2}} {
-		if res, err := transfer.Import(t.Context(), piece(t, 1, c.last), to, false, func(string, int) {}); err != nil || res.Skipped != c.skipped || res.Added != c.last-c.skipped {
+		if res, err := importer.Import(t.Context(), piece(t, 1, c.last), to, false, func(string, int) {}); err != nil || res.Skipped != c.skipped || res.Added != c.last-c.skipped {
 			t.Errorf("%+v, %v", res, err)
 		}
 	}
@@ -180,7 +181,7 @@ func TestWithoutTimeline(t *testing.T) {
 func TestImportWaitsForFormat03(t *testing.T) {
 	p := admintest.NewBefore03(t, "")
 	before := p.State().Offset()
-	_, err := transfer.Import(t.Context(), piece(t, 1, 3), target(p), false, func(string, int) {})
+	_, err := importer.Import(t.Context(), piece(t, 1, 3), target(p), false, func(string, int) {})
 	if !errors.Is(err, chat.ErrUnsupported) || p.State().Offset() != before {
 		t.Errorf("%v, with %d new events", err, p.State().Offset()-before)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/suite"
 	"parley/log/blobs"
 	"parley/log/event"
@@ -22,7 +23,8 @@ import (
 	projected "parley/projections/files"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/files"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 // shared returns the file service of a pool with one node.
@@ -85,14 +87,14 @@ func TestLargeFiles(t *testing.T) {
 	share("empty", nil)
 	notes := share("notes.log", []byte("x"))
 
-	with := export(t, from, transfer.Selection{Files: there})
+	with := export(t, from, exporter.Selection{Files: there})
 	if n := strings.Count(strings.Join(with, "\n"), `{"row":"file"`); n != 5 {
 		t.Errorf("%d pieces of files, want 5", n)
 	}
-	bring := func(to *admintest.Pool, fs *files.Service, f io.ReadSeeker) (transfer.Result, error) {
+	bring := func(to *admintest.Pool, fs *files.Service, f io.ReadSeeker) (exportformat.Result, error) {
 		x := target(to)
 		x.Files, x.RecreateRemoved = fs, true
-		return transfer.Import(t.Context(), f, x, false, func(string, int) {})
+		return importer.Import(t.Context(), f, x, false, func(string, int) {})
 	}
 
 	to := later(t)
@@ -117,7 +119,7 @@ func TestLargeFiles(t *testing.T) {
 		}
 		_ = content.Close()
 	}
-	differ(t, content(t, export(t, to, transfer.Selection{Files: here})), content(t, with))
+	differ(t, content(t, export(t, to, exporter.Selection{Files: here})), content(t, with))
 	if res, err := bring(to, here, file(with)); err != nil || res.Events != 0 {
 		t.Errorf("imported again: %+v, %v", res, err)
 	}
@@ -157,7 +159,7 @@ func TestLargeFiles(t *testing.T) {
 		}
 		return target(late).Submit(ctx, step, c)
 	}
-	if _, err := transfer.Import(t.Context(), file(with), x, false, func(string, int) {}); err == nil {
+	if _, err := importer.Import(t.Context(), file(with), x, false, func(string, int) {}); err == nil {
 		t.Fatal("it was not interrupted")
 	}
 	late.Must(t, alice, &chat.Join{Rooms: []event.RoomID{lobby.ID}})
@@ -201,7 +203,7 @@ func TestLargeFiles(t *testing.T) {
 	}
 
 	// Without files, the same messages can be imported by a node without a file service.
-	if res, err := bring(later(t), nil, file(export(t, from, transfer.Selection{}))); err != nil || res.Counts[transfer.RowFile] != 0 {
+	if res, err := bring(later(t), nil, file(export(t, from, exporter.Selection{}))); err != nil || res.Counts[exportformat.RowFile] != 0 {
 		t.Errorf("%+v, %v", res, err)
 	}
 }
@@ -234,7 +236,7 @@ func TestWithdrawnFile(t *testing.T) {
 		to := later(t)
 		x := target(to)
 		x.Files = shared(t, to)
-		if _, err := transfer.Import(t.Context(), file(export(t, from, transfer.Selection{Files: there, Since: since})), x, false, func(string, int) {}); err != nil {
+		if _, err := importer.Import(t.Context(), file(export(t, from, exporter.Selection{Files: there, Since: since})), x, false, func(string, int) {}); err != nil {
 			t.Fatal(err)
 		}
 		exists, _, err := x.Files.Known(t.Context(), id)
@@ -286,7 +288,7 @@ func TestExportWaitsForTheListOfFiles(t *testing.T) {
 	uri := chat.FileURI(admintest.Domain, lobby.ID, p.Must(t, alice, upload).Result.File, "txt")
 	link := event.Link{Kind: event.LinkFile, URI: uri, Name: "a.txt", Size: 1, Type: done.Kind.Type}
 	p.Must(t, alice, &chat.Post{Room: lobby.ID, Links: []event.Link{link}})
-	rows := export(t, p, transfer.Selection{Files: service})
+	rows := export(t, p, exporter.Selection{Files: service})
 	if !strings.Contains(strings.Join(rows, ""), `"row":"file"`) {
 		t.Error("the export lacks the file")
 	}

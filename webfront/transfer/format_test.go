@@ -21,7 +21,8 @@ import (
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/history"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 var boss = chat.Origin{By: "admin:boss", Node: "n1", Trusted: true}
@@ -99,9 +100,9 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 }
 
 // export returns the lines of an export file.
-func export(t *testing.T, p *admintest.Pool, sel transfer.Selection) (lines []string) {
+func export(t *testing.T, p *admintest.Pool, sel exporter.Selection) (lines []string) {
 	t.Helper()
-	err := transfer.Export(t.Context(), p.State(), p.History, sel, func(line []byte) error {
+	err := exporter.Export(t.Context(), p.State(), p.History, sel, func(line []byte) error {
 		lines = append(lines, string(line))
 		return nil
 	})
@@ -116,17 +117,17 @@ func file(lines []string) *bytes.Reader {
 	return bytes.NewReader([]byte(strings.Join(lines, "\n") + "\n"))
 }
 
-func target(p *admintest.Pool) transfer.Target {
-	return transfer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Timeline: p.Timeline, Now: p.Now, NewID: p.NewID,
+func target(p *admintest.Pool) importer.Target {
+	return importer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Timeline: p.Timeline, Now: p.Now, NewID: p.NewID,
 		Log: p.Log, Index: p.Index,
 		Submit: func(ctx context.Context, _ string, c chat.Command) (chat.Outcome, error) {
 			return p.Submit(ctx, chat.Request{Origin: boss, Command: c})
 		}}
 }
 
-func load(t *testing.T, p *admintest.Pool, f *bytes.Reader, dry bool) (transfer.Result, error) {
+func load(t *testing.T, p *admintest.Pool, f *bytes.Reader, dry bool) (exportformat.Result, error) {
 	t.Helper()
-	return transfer.Import(t.Context(), f, target(p), dry, func(string, int) {})
+	return importer.Import(t.Context(), f, target(p), dry, func(string, int) {})
 }
 
 // later returns an empty pool whose clock is after that of the exported one.
@@ -141,7 +142,7 @@ func later(t *testing.T) *admintest.Pool {
 func content(t *testing.T, lines []string) (out []string) {
 	t.Helper()
 	for _, l := range lines[1 : len(lines)-1] {
-		var r transfer.Room
+		var r exportformat.Room
 		if strings.HasPrefix(l, `{"row":"room"`) {
 			if err := json.Unmarshal([]byte(l), &r); err != nil {
 				t.Fatal(err)
@@ -164,7 +165,7 @@ func TestRoundTrip(t *testing.T) {
 	town(t, from, 600) // more than a page
 	from.Must(t, boss, &chat.RemoveUser{User: "sip:dave@contoso.test"})
 	tighten(t, from)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	seen := map[string]bool{}
 	for _, l := range lines {
 		var row struct{ Row string }
@@ -173,15 +174,15 @@ func TestRoundTrip(t *testing.T) {
 		}
 		seen[row.Row] = true
 	}
-	for _, kind := range transfer.Kinds() {
-		if !seen[kind] && kind != transfer.RowFile {
+	for _, kind := range exportformat.Kinds() {
+		if !seen[kind] && kind != exportformat.RowFile {
 			t.Errorf("the archive has no row of kind %s", kind)
 		}
 	}
 	if text := strings.Join(lines, "\n"); strings.Contains(text, "secret") && strings.Contains(text, "a secret") || strings.Contains(text, "ha1") {
 		t.Error("the archive has what was removed, or a password")
 	}
-	if again := export(t, from, transfer.Selection{}); !slices.Equal(lines, again) {
+	if again := export(t, from, exporter.Selection{}); !slices.Equal(lines, again) {
 		t.Error("exported twice, it is not the same")
 	}
 
@@ -202,7 +203,7 @@ func TestRoundTrip(t *testing.T) {
 	if res.Events != dry.Events || after.Offset-before.Offset != event.Offset(dry.Events) || res.Offset != after.Offset {
 		t.Errorf("a dry run says %d events, the import %d, up to %d; the log grew from %d to %d", dry.Events, res.Events, res.Offset, before.Offset, after.Offset)
 	}
-	got := export(t, to, transfer.Selection{})
+	got := export(t, to, exporter.Selection{})
 	differ(t, content(t, got), content(t, lines))
 	sameRights(t, from.State(), to.State())
 	if notes := fmt.Sprint(res.Notes); notes != fmt.Sprint(dry.Notes) || !strings.Contains(notes, "has no effect") ||
@@ -246,7 +247,7 @@ func TestNotesStayNotesInTheNextPool(t *testing.T) {
 	id := from.Must(t, alice, notes).Result.Room
 	from.Must(t, alice, &chat.Join{Rooms: []event.RoomID{id}})
 	from.Must(t, alice, &chat.Post{Room: id, Text: "call the bank"})
-	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+	if _, err := load(t, to, file(export(t, from, exporter.Selection{})), false); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := to.State().Room(to.Must(t, alice, notes).Result.Room)
@@ -262,7 +263,7 @@ func TestDirectConversation(t *testing.T) {
 	from.Must(t, boss, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{"*"}, Direct: true}})
 	alice, bob := chat.Origin{By: "sip:alice@contoso.test", Node: "n1"}, &chat.OpenDirect{With: []event.Principal{"sip:bob@contoso.test"}}
 	id := from.Must(t, alice, bob).Result.Room
-	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+	if _, err := load(t, to, file(export(t, from, exporter.Selection{})), false); err != nil {
 		t.Fatal(err)
 	}
 	if r, _ := to.State().Room(to.Must(t, alice, bob).Result.Room); r.ID != id || r.Info.Name != "Direct: alice@contoso.test + bob@contoso.test" {
@@ -272,14 +273,14 @@ func TestDirectConversation(t *testing.T) {
 	from.Advance(time.Second)
 	bobsID, next := from.State().People().ID(bob.With[0]), later(t)
 	from.Must(t, boss, &chat.RemoveUser{User: bob.With[0]})
-	if _, err := load(t, next, file(export(t, from, transfer.Selection{})), false); err != nil {
+	if _, err := load(t, next, file(export(t, from, exporter.Selection{})), false); err != nil {
 		t.Fatal(err)
 	}
 	if s := next.State(); !s.Holds().KnowsParty(id, s.People().Tenures(bobsID)) {
 		t.Errorf("without an account and a message, bob is not among the parties %v", s.Holds().Parties(id))
 	}
 
-	lacking, lines := later(t), export(t, from, transfer.Selection{})
+	lacking, lines := later(t), export(t, from, exporter.Selection{})
 	asRelease04 := target(lacking)
 	asRelease04.Submit = func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
 		if create, ok := c.(*chat.CreateRoom); ok {
@@ -287,7 +288,7 @@ func TestDirectConversation(t *testing.T) {
 		}
 		return target(lacking).Submit(ctx, step, c)
 	}
-	if _, err := transfer.Import(t.Context(), file(lines), asRelease04, false, func(string, int) {}); err != nil {
+	if _, err := importer.Import(t.Context(), file(lines), asRelease04, false, func(string, int) {}); err != nil {
 		t.Fatal(err)
 	}
 	for pool, want := range map[*admintest.Pool]bool{next: false, lacking: true} {
@@ -305,7 +306,7 @@ func TestMissingProperties(t *testing.T) {
 	g, _ := p.State().CategoryByName("Wall")
 	g.Info.RetentionDays, g.Info.ArchiveLag, g.Info.NoCorrections = 30, 60e9, true
 	p.Must(t, boss, &chat.ChangeCategory{ID: g.ID, Info: g.Info})
-	old := rewrite(t, export(t, p, transfer.Selection{}), func(row map[string]any) {
+	old := rewrite(t, export(t, p, exporter.Selection{}), func(row map[string]any) {
 		delete(row, "topic")
 		delete(row, "retention_days")
 		delete(row, "corrections")
@@ -338,15 +339,15 @@ func TestLevels(t *testing.T) {
 	tighten(t, from)
 	to := later(t)
 	var rows int
-	for _, level := range []transfer.Level{transfer.Users, transfer.Categories, transfer.RoomDirectory, transfer.Content} {
-		lines := export(t, from, transfer.Selection{Level: level})
+	for _, level := range []exportformat.Level{exportformat.Users, exportformat.Categories, exportformat.RoomDirectory, exportformat.Content} {
+		lines := export(t, from, exporter.Selection{Level: level})
 		rows += len(lines) - 2
 		if _, err := load(t, to, file(lines), false); err != nil {
 			t.Errorf("level %s: %v", level, err)
 		}
 	}
 	var without []string // policies and others are in no level
-	for _, l := range content(t, export(t, from, transfer.Selection{})) {
+	for _, l := range content(t, export(t, from, exporter.Selection{})) {
 		if !strings.HasPrefix(l, `{"row":"policy"`) && !strings.HasPrefix(l, `{"row":"grant"`) && !strings.HasPrefix(l, `{"row":"configuration"`) &&
 			!strings.HasPrefix(l, `{"row":"compliance"`) && !strings.HasPrefix(l, `{"row":"endpoint"`) &&
 			!strings.HasPrefix(l, `{"row":"notice"`) {
@@ -356,16 +357,16 @@ func TestLevels(t *testing.T) {
 	if rows != len(without) {
 		t.Errorf("%d rows in the levels, %d in all that have one", rows, len(without))
 	}
-	differ(t, content(t, export(t, to, transfer.Selection{})), without)
+	differ(t, content(t, export(t, to, exporter.Selection{})), without)
 
 	c, _ := from.State().CategoryByName("Wall")
-	for _, l := range content(t, export(t, from, transfer.Selection{Level: transfer.RoomDirectory, Scope: []event.CategoryID{c.ID}})) {
+	for _, l := range content(t, export(t, from, exporter.Selection{Level: exportformat.RoomDirectory, Scope: []event.CategoryID{c.ID}})) {
 		if strings.Contains(l, "Lobby") {
 			t.Errorf("outside the scope: %s", l)
 		}
 	}
-	all := len(export(t, from, transfer.Selection{Level: transfer.Content}))
-	if n := len(export(t, from, transfer.Selection{Level: transfer.Content, Since: from.Now() - 100e9})); n >= all || n < 90 {
+	all := len(export(t, from, exporter.Selection{Level: exportformat.Content}))
+	if n := len(export(t, from, exporter.Selection{Level: exportformat.Content, Since: from.Now() - 100e9})); n >= all || n < 90 {
 		t.Errorf("since 100 s ago: %d of %d rows", n, all)
 	}
 }
@@ -374,7 +375,7 @@ func TestLevels(t *testing.T) {
 func TestDamage(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 10)
-	whole := []byte(strings.Join(export(t, from, transfer.Selection{}), "\n") + "\n")
+	whole := []byte(strings.Join(export(t, from, exporter.Selection{}), "\n") + "\n")
 	to := later(t)
 	head, hash := to.Log.Head(), to.State().Hash()
 	refused := func(what string, b []byte) {
@@ -422,7 +423,7 @@ func TestDamage(t *testing.T) {
 func rewrite(t *testing.T, lines []string, change func(row map[string]any)) *bytes.Reader {
 	t.Helper()
 	var out []string
-	w := transfer.NewWriter(func(line []byte) error {
+	w := exportformat.NewWriter(func(line []byte) error {
 		out = append(out, string(line))
 		return nil
 	})
@@ -448,7 +449,7 @@ func rewrite(t *testing.T, lines []string, change func(row map[string]any)) *byt
 func TestBadRows(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 600)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	line := func(part string) uint32 {
 		i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, part) })
 		if i < 0 {
@@ -505,7 +506,7 @@ func TestGroupOfTheSameName(t *testing.T) {
 	to := later(t)
 	to.Must(t, boss, &chat.CreateGroup{Info: event.GroupInfo{Name: "desk"}})
 	head := to.Log.Head()
-	_, err := load(t, to, file(export(t, from, transfer.Selection{})), false)
+	_, err := load(t, to, file(export(t, from, exporter.Selection{})), false)
 	var f *chat.Refusal
 	if !errors.As(err, &f) || to.Log.Head() != head {
 		t.Fatalf("%v, %d events", err, to.Log.Head().Offset-head.Offset)
@@ -538,7 +539,7 @@ func TestDirectoryRepeated(t *testing.T) {
 	p := admintest.New(t, "")
 	for _, want := range []int{5001 + 3 + 2, 0} {
 		head := p.Log.Head().Offset
-		for _, step := range transfer.Directory(rows) {
+		for _, step := range importer.Directory(rows) {
 			p.Must(t, boss, step)
 		}
 		if got := int(p.Log.Head().Offset - head); got != want {
@@ -557,7 +558,7 @@ func TestDirectoryRepeated(t *testing.T) {
 func TestBrokenOff(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 10)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	for _, after := range []int{0, 1, 5, 9, 14, 17} {
 		to := later(t)
 		n := 0
@@ -575,21 +576,21 @@ func TestBrokenOff(t *testing.T) {
 			defer func() { <-slots }()
 			return submit(ctx, step, c)
 		}
-		if _, err := transfer.Import(t.Context(), file(lines), tg, false, func(string, int) {}); !errors.Is(err, chat.ErrUnavailable) {
+		if _, err := importer.Import(t.Context(), file(lines), tg, false, func(string, int) {}); !errors.Is(err, chat.ErrUnavailable) {
 			t.Fatalf("broken off after %d commands: %v", after, err)
 		}
 		to.BeforeSubmit = nil
 		if _, err := load(t, to, file(lines), false); err != nil {
 			t.Fatalf("repeated after %d commands: %v", after, err)
 		}
-		differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
+		differ(t, content(t, export(t, to, exporter.Selection{})), content(t, lines))
 	}
 }
 
 func TestImportThatStopsNamesTheRoom(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 10)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	for _, failure := range []error{chat.Refuse(chat.CodeUnavailable, "no leader"), errors.New("the disk is full")} {
 		to := later(t)
 		failing := target(to)
@@ -601,7 +602,7 @@ func TestImportThatStopsNamesTheRoom(t *testing.T) {
 			}
 			return submit(ctx, step, c)
 		}
-		_, err := transfer.Import(t.Context(), file(lines), failing, false, func(string, int) {})
+		_, err := importer.Import(t.Context(), file(lines), failing, false, func(string, int) {})
 		if !strings.Contains(fmt.Sprint(err), `room "Lobby": `) {
 			t.Errorf("%v becomes %v", failure, err)
 		}
@@ -614,7 +615,7 @@ func TestRepeatedAfterBreak(t *testing.T) {
 	suite.SlowWithRace(t)
 	from := admintest.New(t, "")
 	town(t, from, 3*chat.MaxImportMessages)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	for _, whole := range []int{12, 18, 19} { // commands that take effect before it is interrupted
 		to := later(t)
 		var left atomic.Int64 // several rooms are submitted at a time
@@ -630,15 +631,15 @@ func TestRepeatedAfterBreak(t *testing.T) {
 			return to.Submit(ctx, chat.Request{Origin: o, Command: c})
 		}
 		quiet := func(string, int) {}
-		if _, err := transfer.Import(t.Context(), file(lines), keyed, false, quiet); err == nil {
+		if _, err := importer.Import(t.Context(), file(lines), keyed, false, quiet); err == nil {
 			t.Fatalf("%d commands are all there is", whole)
 		}
 		left.Store(1 << 20)
-		if _, err := transfer.Import(t.Context(), file(lines), keyed, false, quiet); err != nil {
+		if _, err := importer.Import(t.Context(), file(lines), keyed, false, quiet); err != nil {
 			t.Fatal(err)
 		}
 		t.Logf("broken off after %d, finished with %d more", whole, 1<<20-left.Load())
-		differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
+		differ(t, content(t, export(t, to, exporter.Selection{})), content(t, lines))
 	}
 }
 
@@ -657,7 +658,7 @@ func checkDependentRows(t *testing.T, damage func(row map[string]any, field stri
 	t.Helper()
 	from := admintest.New(t, "")
 	town(t, from, 30)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	for kind, field := range map[string]string{"ou": "name", "user": "email", "group": "name", "policy": "description",
 		"add_in": "name", "category": "name", "room": "name"} {
 		broken := 0
@@ -697,7 +698,7 @@ func TestFaultsAlikeShareASummary(t *testing.T) {
 		}})
 	}
 	groups := 0
-	bad := rewrite(t, export(t, from, transfer.Selection{}), func(row map[string]any) {
+	bad := rewrite(t, export(t, from, exporter.Selection{}), func(row map[string]any) {
 		if user, _ := row["user"].(string); row["row"] == "user" && strings.HasPrefix(user, "sip:user") {
 			row["colour"] = "red"
 		}
@@ -722,7 +723,7 @@ func TestFaultsAlikeShareASummary(t *testing.T) {
 func TestFaultsAlikeAreSummed(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 30)
-	bad := rewrite(t, export(t, from, transfer.Selection{}), func(row map[string]any) {
+	bad := rewrite(t, export(t, from, exporter.Selection{}), func(row map[string]any) {
 		if row["row"] == "message" {
 			row["posted_at"] = "never"
 		}

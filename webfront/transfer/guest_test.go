@@ -8,10 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 const (
@@ -27,11 +29,11 @@ func groupID(n int) event.GroupID {
 func converted(t *testing.T, rows ...any) *bytes.Reader {
 	t.Helper()
 	var lines []string
-	w := transfer.NewWriter(func(line []byte) error {
+	w := exportformat.NewWriter(func(line []byte) error {
 		lines = append(lines, string(line))
 		return nil
 	})
-	for _, row := range append([]any{&transfer.Header{Domain: admintest.Domain, ConvertedFrom: "slack"}}, rows...) {
+	for _, row := range append([]any{&exportformat.Header{Domain: admintest.Domain, ConvertedFrom: "slack"}}, rows...) {
 		if err := w.Put(row); err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +45,7 @@ func converted(t *testing.T, rows ...any) *bytes.Reader {
 }
 
 // noted returns the notes of a result as lines.
-func noted(notes []transfer.Note) (out []string) {
+func noted(notes []exportformat.Note) (out []string) {
 	for _, n := range notes {
 		out = append(out, fmt.Sprintf("%d %s %t %s", n.Count, n.What, n.LeftOut, strings.Join(n.Examples, ",")))
 	}
@@ -55,19 +57,19 @@ func TestGuest(t *testing.T) {
 	p := admintest.New(t, "")
 	town(t, p, 0)
 	desk := p.State().Directory().GroupByName("Desk").ID
-	before := content(t, export(t, p, transfer.Selection{}))
+	before := content(t, export(t, p, exporter.Selection{}))
 	source := func() *bytes.Reader {
 		return converted(t,
-			&transfer.User{User: "sip:dave@contoso.test", DisplayName: "Dave as he was", Enabled: true},
-			&transfer.User{User: "sip:zoe@contoso.test", Name: "bob", Enabled: true},
-			&transfer.Group{ID: desk, Name: "as it was", Members: []event.Principal{"sip:bob@contoso.test"}},
-			&transfer.Group{ID: groupID(1), Name: "All", Members: []event.Principal{"sip:zoe@contoso.test"}},
-			&transfer.AddIn{ID: event.AddInID(groupID(2)), Name: "Wiki", URL: "https://old.test/"},
-			&transfer.Category{ID: oldCategory, Name: "Closed", Allowed: []event.Principal{"*"}, Denied: []event.Principal{event.GroupPrincipal(desk)}, ChatHistory: true},
-			&transfer.Room{ID: oldRoom, Name: "lobby", Category: oldCategory, Type: event.RoomAuditorium, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit,
+			&exportformat.User{User: "sip:dave@contoso.test", DisplayName: "Dave as he was", Enabled: true},
+			&exportformat.User{User: "sip:zoe@contoso.test", Name: "bob", Enabled: true},
+			&exportformat.Group{ID: desk, Name: "as it was", Members: []event.Principal{"sip:bob@contoso.test"}},
+			&exportformat.Group{ID: groupID(1), Name: "All", Members: []event.Principal{"sip:zoe@contoso.test"}},
+			&exportformat.AddIn{ID: event.AddInID(groupID(2)), Name: "Wiki", URL: "https://old.test/"},
+			&exportformat.Category{ID: oldCategory, Name: "Closed", Allowed: []event.Principal{"*"}, Denied: []event.Principal{event.GroupPrincipal(desk)}, ChatHistory: true},
+			&exportformat.Room{ID: oldRoom, Name: "lobby", Category: oldCategory, Type: event.RoomAuditorium, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit,
 				Members:    []event.Principal{"sip:bob@contoso.test", "sip:carol@contoso.test", "sip:gone@contoso.test", event.GroupPrincipal(groupID(1))},
 				Presenters: []event.Principal{"sip:alice@contoso.test", "sip:zoe@contoso.test"}},
-			&transfer.Note{What: "reaction", Reason: "rooms cannot show it", Count: 7, LeftOut: true})
+			&exportformat.Note{What: "reaction", Reason: "rooms cannot show it", Count: 7, LeftOut: true})
 	}
 	res, err := load(t, p, source(), false)
 	if err != nil {
@@ -77,7 +79,7 @@ func TestGuest(t *testing.T) {
 		"1 room false lobby", "1 role true sip:carol@contoso.test in lobby (slack)",
 		"1 role true sip:gone@contoso.test in lobby (slack)",
 		"1 role true sip:alice@contoso.test in lobby (slack)", "7 reaction true "})
-	after := content(t, export(t, p, transfer.Selection{}))
+	after := content(t, export(t, p, exporter.Selection{}))
 	for _, row := range before {
 		if !slices.Contains(after, row) {
 			t.Errorf("changed: %s", row)
@@ -93,7 +95,7 @@ func TestGuest(t *testing.T) {
 	for _, overwrite := range []bool{false, true} {
 		to := target(p)
 		to.Overwrite = overwrite
-		res, err := transfer.Import(t.Context(), source(), to, false, func(string, int) {})
+		res, err := importer.Import(t.Context(), source(), to, false, func(string, int) {})
 		kept := tells(res, "which stay", "lobby (slack)")
 		if err != nil || kept == overwrite || p.State().Rights(oldRoom, "sip:bob@contoso.test").ReadHistory != overwrite || !overwrite && res.Events != 0 {
 			t.Errorf("overwrite %t: %+v, %v", overwrite, res, err)
@@ -104,9 +106,9 @@ func TestGuest(t *testing.T) {
 // An import that is interrupted among the groups leaves none without its members.
 func TestGuestGroupsInterrupted(t *testing.T) {
 	const groups = 5001 // two commands
-	rows := []any{&transfer.User{User: "sip:zoe@contoso.test", Enabled: true}}
+	rows := []any{&exportformat.User{User: "sip:zoe@contoso.test", Enabled: true}}
 	for i := range groups {
-		g := &transfer.Group{ID: groupID(i), Name: fmt.Sprint("g", i)}
+		g := &exportformat.Group{ID: groupID(i), Name: fmt.Sprint("g", i)}
 		if i == 0 {
 			g.Members = []event.Principal{event.GroupPrincipal(groupID(groups - 1))}
 		} else if i == groups-1 {
@@ -123,7 +125,7 @@ func TestGuestGroupsInterrupted(t *testing.T) {
 		}
 		return submit(ctx, step, c)
 	}
-	if _, err := transfer.Import(t.Context(), converted(t, rows...), to, false, func(string, int) {}); err == nil {
+	if _, err := importer.Import(t.Context(), converted(t, rows...), to, false, func(string, int) {}); err == nil {
 		t.Fatal("it was not interrupted")
 	}
 	if _, err := load(t, p, converted(t, rows...), false); err != nil {

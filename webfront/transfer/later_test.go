@@ -11,14 +11,16 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
-func (f firm) load(file *bytes.Reader) transfer.Result {
+func (f firm) load(file *bytes.Reader) exportformat.Result {
 	f.t.Helper()
 	res, err := load(f.t, f.Pool, file, false)
 	if err != nil {
@@ -27,11 +29,11 @@ func (f firm) load(file *bytes.Reader) transfer.Result {
 	return res
 }
 
-func (f firm) recreate(file *bytes.Reader) transfer.Result {
+func (f firm) recreate(file *bytes.Reader) exportformat.Result {
 	f.t.Helper()
 	to := target(f.Pool)
 	to.RecreateRemoved = true
-	res, err := transfer.Import(f.t.Context(), file, to, false, func(string, int) {})
+	res, err := importer.Import(f.t.Context(), file, to, false, func(string, int) {})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -55,7 +57,7 @@ func TestTheGrantsOfGroupsAndUnitsAreImported(t *testing.T) {
 	from.do(&chat.GrantPolicy{Scope: "user:off", GroupsAndUnits: []event.Principal{all, chat.AllGuests}})
 	from.do(&chat.GrantPolicy{Users: []event.Principal{address("alice"), address("carol")}})
 
-	to.load(file(export(t, from.Pool, transfer.Selection{})))
+	to.load(file(export(t, from.Pool, exporter.Selection{})))
 	for user, want := range map[event.Principal]event.Scope{
 		address("alice"):     "user:sales", // by her unit
 		address("bob"):       "global",
@@ -78,7 +80,7 @@ func TestThePolicyOfGuestsIsImportedWithoutGuests(t *testing.T) {
 	from.do(&chat.GrantPolicy{Scope: "user:off", GroupsAndUnits: []event.Principal{chat.AllGuests}})
 	from.do(&chat.RemoveUser{User: gus})
 
-	to.load(file(export(t, from.Pool, transfer.Selection{})))
+	to.load(file(export(t, from.Pool, exporter.Selection{})))
 	to.do(&chat.CreateUser{User: "sip:gina@guest.test", Info: guest})
 	if to.State().Enabled("sip:gina@guest.test") {
 		t.Error("the first guest may chat")
@@ -93,7 +95,7 @@ func TestThePolicyOfGuestsIsImportedWithoutGuests(t *testing.T) {
 func TestRemovedObjectsStayRemoved(t *testing.T) {
 	from, f := newFirm(t), firm{later(t), t}
 	town(t, from.Pool, 0)
-	lines := export(t, from.Pool, transfer.Selection{})
+	lines := export(t, from.Pool, exporter.Selection{})
 	f.load(file(lines))
 	lobby, _ := f.State().RoomByName("Lobby")
 	f.do(&chat.RemoveRoom{ID: lobby.ID})
@@ -114,7 +116,7 @@ func TestRemovedObjectsStayRemoved(t *testing.T) {
 func TestOwnExportRestoresRemovedObjects(t *testing.T) {
 	f := newFirm(t)
 	town(t, f.Pool, 0)
-	lines := export(t, f.Pool, transfer.Selection{})
+	lines := export(t, f.Pool, exporter.Selection{})
 	lobby, _ := f.State().RoomByName("Lobby")
 	for range 2 {
 		f.do(&chat.RemoveRoom{ID: lobby.ID})
@@ -143,7 +145,7 @@ func editPeriod(t *testing.T, from, to, deletion int) *bytes.Reader {
 	rows := []any{before}
 	for n := from + 1; n <= to; n++ {
 		m := oldMessage(n)
-		m.Replaces = &transfer.Replaced{MessageID: before.MessageID, PostedAt: before.PostedAt}
+		m.Replaces = &exportformat.Replaced{MessageID: before.MessageID, PostedAt: before.PostedAt}
 		if before.Replaces != nil {
 			m.Replaces.First = 1
 		}
@@ -259,7 +261,7 @@ func TestEditDuringAnImportIsNotReplaced(t *testing.T) {
 		edit()
 		return submit(ctx, step, c)
 	}
-	_, err := transfer.Import(t.Context(), editPeriod(t, 1, 2, 0), to, false, func(string, int) {})
+	_, err := importer.Import(t.Context(), editPeriod(t, 1, 2, 0), to, false, func(string, int) {})
 	if err == nil || !strings.Contains(err.Error(), "edited during the import") {
 		t.Errorf("got %v", err)
 	}
@@ -287,12 +289,12 @@ func TestRecreatedRoomGetsANewID(t *testing.T) {
 
 func TestDenialThroughARemovedGroupIsRefused(t *testing.T) {
 	f := newFirm(t)
-	inner := &transfer.Group{ID: groupID(1), Name: "Inner"}
-	outer := &transfer.Group{ID: groupID(2), Name: "Outer", Members: []event.Principal{event.GroupPrincipal(inner.ID)}}
+	inner := &exportformat.Group{ID: groupID(1), Name: "Inner"}
+	outer := &exportformat.Group{ID: groupID(2), Name: "Outer", Members: []event.Principal{event.GroupPrincipal(inner.ID)}}
 	f.load(converted(t, inner))
 	f.do(&chat.RemoveGroup{ID: inner.ID})
 	for _, denied := range []event.GroupID{inner.ID, outer.ID} {
-		category := &transfer.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"},
+		category := &exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"},
 			Denied: []event.Principal{event.GroupPrincipal(denied)}}
 		_, err := load(t, f.Pool, converted(t, inner, outer, category), false)
 		if err == nil || !strings.Contains(err.Error(), `group "Inner", which was removed`) {
@@ -314,7 +316,7 @@ func TestMessagesThatTheSourceHasRemovedAreNamed(t *testing.T) {
 func TestMessageAfterItsCorrectionIsReported(t *testing.T) {
 	f := newFirm(t)
 	correction := oldMessage(3)
-	correction.Replaces = &transfer.Replaced{MessageID: 1, PostedAt: oldMessage(1).PostedAt}
+	correction.Replaces = &exportformat.Replaced{MessageID: 1, PostedAt: oldMessage(1).PostedAt}
 	f.load(piece(t, 2, 2, correction))
 	res := f.load(piece(t, 1, 2, correction))
 	if res.Added != 1 || !res.Rooms[0].Equal || !tells(res, "imported first", "1 in Desk") {
@@ -331,12 +333,12 @@ func TestChangedImportedDirectMessageStaysOne(t *testing.T) {
 	info.Name = "Old times"
 	from.do(&chat.ChangeRoom{ID: oldRoom, Info: info,
 		Access: []event.Access{{Principal: ann, Role: event.RoleMember | event.RoleManager}}})
-	lines := export(t, from.Pool, transfer.Selection{})
+	lines := export(t, from.Pool, exporter.Selection{})
 	f.load(file(lines))
 	if s := f.State(); !s.Holds().KnowsParty(oldRoom, s.People().Find(ann)) {
 		t.Error("it is no direct conversation of its member")
 	}
-	differ(t, content(t, export(t, f.Pool, transfer.Selection{})), content(t, lines))
+	differ(t, content(t, export(t, f.Pool, exporter.Selection{})), content(t, lines))
 }
 
 func TestProtectionsThatAnExportLacks(t *testing.T) {
@@ -355,7 +357,7 @@ func TestProtectionsThatAnExportLacks(t *testing.T) {
 	from.do(&chat.ReleaseHold{Hold: "Settled"})
 	category.KeepDays = 1
 	from.do(&chat.ChangeCategory{ID: oldCategory, Info: category})
-	lines := export(t, from.Pool, transfer.Selection{})
+	lines := export(t, from.Pool, exporter.Selection{})
 
 	differ(t, noted(f.load(file(lines)).Notes), []string{"1 wall false deals", "1 legal hold true ",
 		"2 earlier minimum retention of a room true ", `1 room false Mixed, at "deals"`})
@@ -390,7 +392,7 @@ func TestImportInvitesNobody(t *testing.T) {
 		source.do(&chat.CreateUser{User: address(name), Info: event.UserInfo{Enabled: true}})
 		source.do(&chat.ChangeRoom{ID: room, Info: info,
 			Access: []event.Access{{Principal: address(name), Role: event.RoleMember}}})
-		target.load(file(export(t, source.Pool, transfer.Selection{})))
+		target.load(file(export(t, source.Pool, exporter.Selection{})))
 		if !source.State().Invited(room, address(name)) || !target.reads(name, "News") {
 			t.Fatalf("%s is no member", name)
 		}

@@ -8,10 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 func directoryID(n int) event.UserID {
@@ -44,52 +46,52 @@ func (f firm) rename(from, to string) {
 	f.do(&chat.ChangeUser{User: u.URI, To: address(to), Info: u.Info})
 }
 
-func by(author string, n int) *transfer.Message {
+func by(author string, n int) *exportformat.Message {
 	m := oldMessage(n)
 	m.Author = address(author)
 	return m
 }
 
 // wrote returns the row of somebody in the source, with the time of a message.
-func wrote(m *transfer.Message, name string, id event.UserID, enabled bool) *transfer.User {
-	return &transfer.User{User: m.Author, DisplayName: name, ID: id, Enabled: enabled, FirstPosted: m.PostedAt, LastPosted: m.PostedAt}
+func wrote(m *exportformat.Message, name string, id event.UserID, enabled bool) *exportformat.User {
+	return &exportformat.User{User: m.Author, DisplayName: name, ID: id, Enabled: enabled, FirstPosted: m.PostedAt, LastPosted: m.PostedAt}
 }
 
-func left(m *transfer.Message, name string, id event.UserID) *transfer.FormerAddress {
-	return &transfer.FormerAddress{User: m.Author, Until: m.PostedAt, DisplayName: name, ID: id}
+func left(m *exportformat.Message, name string, id event.UserID) *exportformat.FormerAddress {
+	return &exportformat.FormerAddress{User: m.Author, Until: m.PostedAt, DisplayName: name, ID: id}
 }
 
 // bring imports people and messages into a secret room, whose members are the enabled people. A second import must change nothing.
-func (f firm) bring(rows ...any) (transfer.Result, error) {
+func (f firm) bring(rows ...any) (exportformat.Result, error) {
 	f.t.Helper()
-	room := &transfer.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit}
+	room := &exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit}
 	var users, formers, messages []any
 	for _, row := range rows {
 		switch v := row.(type) {
-		case *transfer.User:
+		case *exportformat.User:
 			if users = append(users, v); v.Enabled {
 				room.Members = append(room.Members, v.User)
 			}
-		case *transfer.FormerAddress:
+		case *exportformat.FormerAddress:
 			formers = append(formers, v)
 		default:
 			messages = append(messages, v)
 		}
 	}
-	rows = slices.Concat(users, formers, []any{&transfer.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true}, room}, messages)
+	rows = slices.Concat(users, formers, []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true}, room}, messages)
 	to := target(f.Pool)
 	to.Overwrite = true
-	res, err := transfer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {})
+	res, err := importer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {})
 	if err == nil {
 		f.Advance(time.Second)
-		if again, err := transfer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {}); err != nil || again.Events != 0 {
+		if again, err := importer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {}); err != nil || again.Events != 0 {
 			f.t.Errorf("the second import: %+v, %v", again, err)
 		}
 	}
 	return res, err
 }
 
-func (f firm) must(rows ...any) transfer.Result {
+func (f firm) must(rows ...any) exportformat.Result {
 	f.t.Helper()
 	res, err := f.bring(rows...)
 	if err != nil {
@@ -139,8 +141,8 @@ func (f firm) held() (ids []uint64) {
 	return ids
 }
 
-func tells(res transfer.Result, reason, name string) bool {
-	return slices.ContainsFunc(res.Notes, func(n transfer.Note) bool {
+func tells(res exportformat.Result, reason, name string) bool {
+	return slices.ContainsFunc(res.Notes, func(n exportformat.Note) bool {
 		return strings.Contains(n.Reason, reason) && strings.Contains(strings.Join(n.Examples, ";"), name)
 	})
 }
@@ -166,7 +168,7 @@ func TestPiecesWithRenames(t *testing.T) {
 			at, gone := rng.Perm(people+2), rng.IntN(people+2)
 			var rows []any
 			var members []string
-			last := map[int]*transfer.Message{}
+			last := map[int]*exportformat.Message{}
 			for i := rng.IntN(messages) + 1; i <= messages && rng.IntN(8) > 0; i++ {
 				last[i%people] = by(fmt.Sprint("a", at[i%people]), i)
 				if rows = append(rows, last[i%people]); !seen[i] {
@@ -180,7 +182,7 @@ func TestPiecesWithRenames(t *testing.T) {
 					if has || f.State().People().Name(directoryID(n)) == "" {
 						members = append(members, name(n))
 					}
-					rows = append(rows, &transfer.User{User: address(fmt.Sprint("a", at[n])), ID: directoryID(n), DisplayName: name(n), Enabled: true})
+					rows = append(rows, &exportformat.User{User: address(fmt.Sprint("a", at[n])), ID: directoryID(n), DisplayName: name(n), Enabled: true})
 				case last[n] != nil:
 					rows = append(rows, left(last[n], name(n), directoryID(n)))
 				}
@@ -197,7 +199,7 @@ func TestPiecesWithRenames(t *testing.T) {
 			}
 		}
 		// The pool's export tells another pool the same, and changes nothing here.
-		lines, other := export(t, f.Pool, transfer.Selection{}), firm{later(t), t}
+		lines, other := export(t, f.Pool, exporter.Selection{}), firm{later(t), t}
 		for _, to := range []firm{f, other} {
 			res, err := load(t, to.Pool, file(lines), false)
 			if got := to.authors(); err != nil || !slices.Equal(got, want) || !res.Rooms[0].Equal || to == f && res.Added != 0 {
@@ -249,12 +251,12 @@ func TestPeopleWithoutIDs(t *testing.T) {
 	renamed := func(f firm) { f.hire("pat", "Pat Lund", directoryID(1)); f.rename("pat", "pat.lund") }
 	reused := func(f firm) { renamed(f); f.hire("pat", "Patricia New", directoryID(2)) }
 	present := func(f firm) { f.hire("pat", "Pat Lund", directoryID(1)) }
-	given := func(u *transfer.User) *transfer.User { u.Given = true; return u }
+	given := func(u *exportformat.User) *exportformat.User { u.Given = true; return u }
 	for _, c := range []struct {
 		name                 string
 		pool                 func(firm)
 		recent               bool // the message is newer than what happened in the pool
-		row                  *transfer.User
+		row                  *exportformat.User
 		author, member, note string
 	}{
 		{"renamed here", renamed, false, wrote(old, "Pat Berg", slack, true), "Pat Lund", "Pat Lund", "at the time"},
@@ -287,11 +289,11 @@ func TestPeopleWithoutIDs(t *testing.T) {
 				}
 				return
 			}
-			lines, empty := export(t, f.Pool, transfer.Selection{Level: transfer.Users}), later(t)
+			lines, empty := export(t, f.Pool, exporter.Selection{Level: exportformat.Users}), later(t)
 			if _, err := load(t, empty, file(lines), false); err != nil {
 				t.Fatal(err)
 			}
-			differ(t, content(t, export(t, empty, transfer.Selection{Level: transfer.Users})), content(t, lines))
+			differ(t, content(t, export(t, empty, exporter.Selection{Level: exportformat.Users})), content(t, lines))
 			if err != nil || strings.Join(f.authors(), "") != c.author || strings.Join(f.members(), "") != c.member || !res.Rooms[0].Equal ||
 				len(slices.Collect(f.State().Users())) != accounts || tells(res, c.note, "pat@") != (c.note != "") {
 				t.Errorf("authors %q, members %q, %+v, %v", f.authors(), f.members(), res, err)
@@ -339,7 +341,7 @@ func TestReactionsFollowThePerson(t *testing.T) {
 	f.hire("anna.lund", "Anna", directoryID(1))
 	f.hire("anna", "Intern", directoryID(2))
 	m.Reactions = []event.Reaction{{Emoji: "👍", By: []event.Principal{address("anna")}}}
-	f.must(&transfer.User{User: address("anna"), ID: directoryID(1), Enabled: true}, m)
+	f.must(&exportformat.User{User: address("anna"), ID: directoryID(1), Enabled: true}, m)
 	timeline, err := f.Timeline(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -368,11 +370,11 @@ func TestExportWithoutIDsAfterARename(t *testing.T) {
 	f := newFirm(t)
 	f.hire("anna", "Anna", "")
 	f.must(wrote(by("anna", 1), "Anna", "", true), by("anna", 1))
-	lines := export(t, f.Pool, transfer.Selection{})
+	lines := export(t, f.Pool, exporter.Selection{})
 	f.rename("anna", "anna.lund")
 	f.hire("anna", "Intern", "")
 	_, err := load(t, f.Pool, rewrite(t, lines, func(row map[string]any) {
-		if row["row"] == transfer.RowUser {
+		if row["row"] == exportformat.RowUser {
 			delete(row, "id")
 		}
 	}), false)
@@ -394,17 +396,17 @@ func TestOverwrite(t *testing.T) {
 		t.Errorf("%+v", res.Notes)
 	}
 
-	before, to := content(t, export(t, f.Pool, transfer.Selection{Level: transfer.RoomDirectory})), target(f.Pool)
+	before, to := content(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory})), target(f.Pool)
 	to.Overwrite = true
-	archive := rewrite(t, export(t, f.Pool, transfer.Selection{Level: transfer.RoomDirectory}), func(row map[string]any) {
-		if row["row"] == transfer.RowHeader {
+	archive := rewrite(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory}), func(row map[string]any) {
+		if row["row"] == exportformat.RowHeader {
 			row["converted_from"], row["no_rights"] = "lyncxml", true
-		} else if row["row"] == transfer.RowRoom {
+		} else if row["row"] == exportformat.RowRoom {
 			delete(row, "members")
 		}
 	})
-	if res, err := transfer.Import(t.Context(), archive, to, false, func(string, int) {}); err != nil || len(res.Notes) != 0 {
+	if res, err := importer.Import(t.Context(), archive, to, false, func(string, int) {}); err != nil || len(res.Notes) != 0 {
 		t.Errorf("%+v, %v", res, err)
 	}
-	differ(t, content(t, export(t, f.Pool, transfer.Selection{Level: transfer.RoomDirectory})), before)
+	differ(t, content(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory})), before)
 }

@@ -5,18 +5,19 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // workspace returns the rows of a source with the category Slack, which admits one person, and a room with messages.
 func workspace(n int, user, room string, privacy event.Privacy, messages int) []any {
 	category, id := event.CategoryID(groupID(n)), event.RoomID(groupID(100+n))
 	rows := []any{
-		&transfer.User{User: address(user), Enabled: true},
-		&transfer.Category{ID: category, Name: "Slack", Allowed: []event.Principal{address(user)}, ChatHistory: true},
-		&transfer.Room{ID: id, Name: room, Category: category, Type: event.RoomNormal, Privacy: privacy,
+		&exportformat.User{User: address(user), Enabled: true},
+		&exportformat.Category{ID: category, Name: "Slack", Allowed: []event.Principal{address(user)}, ChatHistory: true},
+		&exportformat.Room{ID: id, Name: room, Category: category, Type: event.RoomNormal, Privacy: privacy,
 			Invitations: event.InvitationsInherit},
 	}
 	for i := range messages {
@@ -29,7 +30,7 @@ func workspace(n int, user, room string, privacy event.Privacy, messages int) []
 }
 
 // overwrite imports rows with --overwrite, as a file that was converted from a product.
-func (f firm) overwrite(from string, rows ...any) transfer.Result {
+func (f firm) overwrite(from string, rows ...any) exportformat.Result {
 	f.t.Helper()
 	res, err := f.tryOverwrite(from, rows...)
 	if err != nil {
@@ -38,14 +39,14 @@ func (f firm) overwrite(from string, rows ...any) transfer.Result {
 	return res
 }
 
-func (f firm) tryOverwrite(from string, rows ...any) (transfer.Result, error) {
+func (f firm) tryOverwrite(from string, rows ...any) (exportformat.Result, error) {
 	f.t.Helper()
 	var lines []string
-	w := transfer.NewWriter(func(line []byte) error {
+	w := exportformat.NewWriter(func(line []byte) error {
 		lines = append(lines, string(line))
 		return nil
 	})
-	for _, row := range append([]any{&transfer.Header{Domain: "contoso.test", ConvertedFrom: from}}, rows...) {
+	for _, row := range append([]any{&exportformat.Header{Domain: "contoso.test", ConvertedFrom: from}}, rows...) {
 		if err := w.Put(row); err != nil {
 			f.t.Fatal(err)
 		}
@@ -55,7 +56,7 @@ func (f firm) tryOverwrite(from string, rows ...any) (transfer.Result, error) {
 	}
 	to := target(f.Pool)
 	to.Overwrite = true
-	return transfer.Import(f.t.Context(), file(lines), to, false, func(string, int) {})
+	return importer.Import(f.t.Context(), file(lines), to, false, func(string, int) {})
 }
 
 func (f firm) reads(user, room string) bool {
@@ -157,7 +158,7 @@ func TestSlackFindsItsRoomAgain(t *testing.T) {
 			f.do(&chat.RemoveMessages{Room: room.ID, Messages: []event.MessageRef{{MessageID: m.ID, Offset: m.Offset}}})
 		}
 		for _, row := range rows {
-			if m, ok := row.(*transfer.Message); ok {
+			if m, ok := row.(*exportformat.Message); ok {
 				m.Text += ", converted differently"
 			}
 		}

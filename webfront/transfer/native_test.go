@@ -9,16 +9,15 @@ import (
 	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 const firstSlackRoom = 101 // the number of the room in the rows of slackRooms
 
 // slackRooms returns the rows of an export of Slack in which ann, bob and cy are members. Each room has one message.
-func slackRooms(rooms ...*transfer.Room) (rows []any) {
-	category := &transfer.Category{ID: event.CategoryID(groupID(1)), Name: "Slack", ChatHistory: true}
+func slackRooms(rooms ...*exportformat.Room) (rows []any) {
+	category := &exportformat.Category{ID: event.CategoryID(groupID(1)), Name: "Slack", ChatHistory: true}
 	for _, name := range []string{"ann", "bob", "cy"} {
-		rows = append(rows, &transfer.User{User: address(name), Enabled: true})
+		rows = append(rows, &exportformat.User{User: address(name), Enabled: true})
 		category.Allowed = append(category.Allowed, address(name))
 	}
 	rows = append(rows, category)
@@ -33,8 +32,8 @@ func slackRooms(rooms ...*transfer.Room) (rows []any) {
 	return slices.Concat(rows, messages)
 }
 
-func directMessage(people ...string) *transfer.Room {
-	room := &transfer.Room{Name: "Direct: " + strings.Join(people, ", "), Privacy: event.PrivacySecret}
+func directMessage(people ...string) *exportformat.Room {
+	room := &exportformat.Room{Name: "Direct: " + strings.Join(people, ", "), Privacy: event.PrivacySecret}
 	for _, name := range people {
 		room.Members = append(room.Members, address(name))
 	}
@@ -59,7 +58,7 @@ func TestSlackFillsAConversationThatHasBegun(t *testing.T) {
 	f.allowConversations()
 	open := &chat.OpenDirect{With: []event.Principal{address("bob")}}
 	begun := f.Must(t, chat.Origin{By: address("ann")}, open).Result.Room
-	move := func() transfer.Result { return f.overwrite("slack", slackRooms(directMessage("ann", "bob"))...) }
+	move := func() exportformat.Result { return f.overwrite("slack", slackRooms(directMessage("ann", "bob"))...) }
 
 	first, again := move(), move()
 	if room, _ := f.State().Room(begun); first.Added != 1 || room.LastImported == 0 || again.Events != 0 {
@@ -116,11 +115,11 @@ func TestFilledGeneralKeepsItsSettings(t *testing.T) {
 	f := newFirm(t)
 	info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
 	general := f.Must(t, boss, &chat.CreateRoom{Info: info}).Result.Room
-	f.overwrite("slack", slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})...)
+	f.overwrite("slack", slackRooms(&exportformat.Room{Name: "general", Privacy: event.PrivacyOpen})...)
 	filled, _ := f.State().Room(general)
 
 	everybody := []event.Principal{address("ann"), address("bob"), address("cy")}
-	restricted := &transfer.Room{Name: "general", Privacy: event.PrivacySecret, Members: everybody}
+	restricted := &exportformat.Room{Name: "general", Privacy: event.PrivacySecret, Members: everybody}
 	res := f.overwrite("slack", slackRooms(restricted)...)
 	if room, _ := f.State().Room(general); room.Revision != filled.Revision || !tells(res, "restricted", "general") {
 		t.Errorf("general is %+v: %q", room.Info, noted(res.Notes))
@@ -135,7 +134,7 @@ func TestFilledGeneralKeepsItsSettings(t *testing.T) {
 
 func TestOverwriteLeavesAnArchivedRoomArchived(t *testing.T) {
 	f := newFirm(t)
-	rows := slackRooms(&transfer.Room{Name: "desk", Privacy: event.PrivacyOpen})
+	rows := slackRooms(&exportformat.Room{Name: "desk", Privacy: event.PrivacyOpen})
 	f.overwrite("slack", rows...)
 	desk := f.slackRoom(0)
 	desk.Info.ReadOnly = true
@@ -150,8 +149,8 @@ func TestGeneralIsNotFilledIfAGuestWouldReadIt(t *testing.T) {
 	f.hire("cy", "", "")
 	info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
 	f.do(&chat.CreateRoom{Info: info})
-	rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
-	category := rows[3].(*transfer.Category)
+	rows := slackRooms(&exportformat.Room{Name: "general", Privacy: event.PrivacyOpen})
+	category := rows[3].(*exportformat.Category)
 	category.Allowed = category.Allowed[:2]
 	res := f.overwrite("slack", rows...)
 	if f.reads("cy", "general") || !tells(res, "only one of the two rooms", "cy@") {
@@ -189,7 +188,7 @@ func TestSlackHistoryStaysWithTheSafeguardsOfItsCategory(t *testing.T) {
 		f.do(&chat.CreateRoom{Info: info})
 		f.overwrite("slack", slackRooms()...)
 		f.do(command)
-		general := &transfer.Room{Name: "general", Privacy: event.PrivacyOpen}
+		general := &exportformat.Room{Name: "general", Privacy: event.PrivacyOpen}
 		res := f.overwrite("slack", slackRooms(general, directMessage("ann", "bob"))...)
 		for _, name := range []string{"general", "Direct: ann, bob"} {
 			if room, _ := f.State().RoomByName(name); room.Info.Category != slack[0] || !tells(res, safeguard, name) {
@@ -203,7 +202,7 @@ func TestDesertedConversationsArriveArchived(t *testing.T) {
 	f := newFirm(t)
 	f.allowConversations()
 	f.do(&chat.CreateUser{User: address("cy"), Info: event.UserInfo{}}) // disabled in the pool, but not in Slack
-	withLeaver := func(people ...string) *transfer.Room {
+	withLeaver := func(people ...string) *exportformat.Room {
 		room := directMessage(people...)
 		room.Name += ", left"
 		room.FormerMembers = []exportformat.Party{{User: address("left")}}
@@ -211,7 +210,7 @@ func TestDesertedConversationsArriveArchived(t *testing.T) {
 	}
 	withApp := directMessage("ann")
 	withApp.Name += ", helper"
-	channel := &transfer.Room{Name: "desk", Privacy: event.PrivacySecret, Members: withApp.Members}
+	channel := &exportformat.Room{Name: "desk", Privacy: event.PrivacySecret, Members: withApp.Members}
 	group := withLeaver("ann", "bob")
 	rows := slackRooms(withLeaver("ann"), withApp, directMessage("ann"), directMessage("ann", "cy"),
 		group, directMessage("ann", "bob"), channel)
@@ -253,7 +252,7 @@ func TestSlackFillsAGeneralThatWasOnlyTriedOut(t *testing.T) {
 		for range messages {
 			f.Must(t, ann, &chat.Post{Room: general, Text: "Hello"})
 		}
-		rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
+		rows := slackRooms(&exportformat.Room{Name: "general", Privacy: event.PrivacyOpen})
 		res, again := f.overwrite("slack", rows...), f.overwrite("slack", rows...)
 		_, isDoubled := f.State().RoomByName("general (slack)")
 		if isDoubled == isFilled || res.Added != 1 || again.Events != 0 || tells(res, "already chat", "") == isFilled {

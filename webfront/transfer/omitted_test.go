@@ -9,7 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
 )
 
 // A file without policies says that it lacks one that disables chat.
@@ -19,7 +19,7 @@ func TestSingleLevelWarnsOfChatBan(t *testing.T) {
 	from.Must(t, boss, &chat.SetPolicy{Scope: "user:nochat", Info: event.PolicyInfo{Enabled: false}, Create: true})
 	to := later(t)
 	for _, level := range []exportformat.Level{exportformat.Users, exportformat.Categories, exportformat.All} {
-		lines := export(t, from, transfer.Selection{Level: level})
+		lines := export(t, from, exporter.Selection{Level: level})
 		res, err := load(t, to, file(lines), false)
 		if err != nil {
 			t.Fatal(err)

@@ -5,10 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
 )
 
 func address(name string) event.Principal { return event.UserPrincipal(name + "@contoso.test") }
@@ -25,7 +26,7 @@ func TestImportFollowsPeople(t *testing.T) {
 			}
 		}
 	}
-	first := export(t, from, transfer.Selection{Level: transfer.Users})
+	first := export(t, from, exporter.Selection{Level: exportformat.Users})
 	move(first)
 	then, book := from.Now(), from.State().People()
 	alice, bob, carol := book.ID(address("alice")), book.ID(address("bob")), book.ID(address("carol"))
@@ -35,7 +36,7 @@ func TestImportFollowsPeople(t *testing.T) {
 	}
 	from.Must(t, boss, &chat.RemoveUser{User: address("carol")})
 	from.Must(t, boss, &chat.CreateUser{User: address("carol"), Info: event.UserInfo{DisplayName: "Another Carol"}})
-	second := export(t, from, transfer.Selection{Level: transfer.Users})
+	second := export(t, from, exporter.Selection{Level: exportformat.Users})
 	for _, lines := range [][]string{second, first} {
 		move(lines)
 		s := to.State()
@@ -50,14 +51,14 @@ func TestImportFollowsPeople(t *testing.T) {
 	if _, err := load(t, empty, file(second), false); err != nil {
 		t.Fatal(err)
 	}
-	differ(t, content(t, export(t, empty, transfer.Selection{Level: transfer.Users})), content(t, second))
+	differ(t, content(t, export(t, empty, exporter.Selection{Level: exportformat.Users})), content(t, second))
 }
 
 // An export's person who meets a stranger's account is named with both names, and a new address keeps the two apart.
 func TestExportMeetsAnotherName(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 10)
-	lines, bob := export(t, from, transfer.Selection{}), address("bob")
+	lines, bob := export(t, from, exporter.Selection{}), address("bob")
 	poolWith := func(name string) *admintest.Pool {
 		to := later(t)
 		to.Must(t, boss, &chat.CreateUser{User: bob, Info: event.UserInfo{Enabled: true, DisplayName: name}})
@@ -128,7 +129,7 @@ func TestExportMeetsAnotherName(t *testing.T) {
 func TestFollowedAccountKeepsTheAccessWarning(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 10)
-	lines, bob := export(t, from, transfer.Selection{Level: transfer.Users}), address("bob")
+	lines, bob := export(t, from, exporter.Selection{Level: exportformat.Users}), address("bob")
 	info := event.UserInfo{Enabled: true, DisplayName: "Robert Stranger"}
 	for _, directoryID := range []string{"3f2a91c0-5d1e-4b7a-9c44-0e6b1d2f8a13", ""} {
 		to := later(t)

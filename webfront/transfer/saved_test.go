@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"parley/webfront/transfer"
+	"parley/internal/export/exportformat"
 )
 
 const twoRows = `{"row":"header","format":"parley-data","version":1}
@@ -22,10 +22,10 @@ const twoRows = `{"row":"header","format":"parley-data","version":1}
 func lastRow(sum string) string { return `{"row":"end","counts":{"user":2},"sha256":"` + sum + "\"}\n" }
 
 // rowsOf reads a file to its end.
-func rowsOf(b []byte) (rows []transfer.Row, err error) {
-	r, err := transfer.NewReader(bytes.NewReader(b))
+func rowsOf(b []byte) (rows []exportformat.Row, err error) {
+	r, err := exportformat.NewReader(bytes.NewReader(b))
 	for err == nil {
-		var row transfer.Row
+		var row exportformat.Row
 		if row, err = r.Next(); err == nil {
 			rows = append(rows, row)
 		}
@@ -59,10 +59,10 @@ func TestSavedFiles(t *testing.T) {
 			text := fmt.Sprintf(twoRows, strings.Repeat("x", size))
 			for hashed, sum := range map[string][32]byte{"before": sha256.Sum256([]byte(text)), "after": sha256.Sum256([]byte(save(text)))} {
 				for _, end := range []string{lastRow(fmt.Sprintf("%x", sum)), lastRow(fmt.Sprintf("%X", sum)) + "\n"} {
-					if rows, err := rowsOf([]byte(save(text + end))); err != nil || len(rows) != 2 || rows[0].Value.(*transfer.User).Name != "上" {
+					if rows, err := rowsOf([]byte(save(text + end))); err != nil || len(rows) != 2 || rows[0].Value.(*exportformat.User).Name != "上" {
 						t.Errorf("%s, %d bytes, hashed %s it was saved: %d rows, %v", name, size, hashed, len(rows), err)
 					}
-					if _, err := rowsOf([]byte(save(strings.Replace(text, "sip:b", "sip:c", 1) + end))); !errors.Is(err, transfer.ErrDamaged) {
+					if _, err := rowsOf([]byte(save(strings.Replace(text, "sip:b", "sip:c", 1) + end))); !errors.Is(err, exportformat.ErrDamaged) {
 						t.Errorf("%s, %d bytes, altered: %v", name, size, err)
 					}
 				}
@@ -70,7 +70,7 @@ func TestSavedFiles(t *testing.T) {
 		}
 	}
 	text := fmt.Sprintf(twoRows, "M\xfcller")
-	if _, err := rowsOf([]byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text)))))); !errors.Is(err, transfer.ErrDamaged) || !strings.Contains(err.Error(), "line 3") {
+	if _, err := rowsOf([]byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text)))))); !errors.Is(err, exportformat.ErrDamaged) || !strings.Contains(err.Error(), "line 3") {
 		t.Errorf("in a code page: %v", err)
 	}
 }
@@ -81,7 +81,7 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		rows, err := rowsOf(b)
-		if n, countErr := transfer.CountRows(bytes.NewReader(b)); err == nil && countErr == nil && int(n) != len(rows) {
+		if n, countErr := exportformat.CountRows(bytes.NewReader(b)); err == nil && countErr == nil && int(n) != len(rows) {
 			t.Errorf("%d rows were read and %d counted", len(rows), n)
 		}
 	})

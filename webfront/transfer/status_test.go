@@ -3,9 +3,9 @@ package transfer_test
 import (
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 func TestAdmittedGuestsAreDisabled(t *testing.T) {
@@ -15,16 +15,16 @@ func TestAdmittedGuestsAreDisabled(t *testing.T) {
 		f.hire("known", "Known", "")
 		f.do(&chat.CreateCategory{Info: event.CategoryInfo{Name: "Gen", Allowed: []event.Principal{allowed}}})
 		res := f.overwrite("slack",
-			&transfer.User{User: address("ann"), Enabled: true},
-			&transfer.User{User: address("gus"), Enabled: true},
-			&transfer.User{User: address("known"), Enabled: true},
-			&transfer.Category{ID: oldCategory, Name: "Guests", Allowed: []event.Principal{address("gus")},
+			&exportformat.User{User: address("ann"), Enabled: true},
+			&exportformat.User{User: address("gus"), Enabled: true},
+			&exportformat.User{User: address("known"), Enabled: true},
+			&exportformat.Category{ID: oldCategory, Name: "Guests", Allowed: []event.Principal{address("gus")},
 				Invitations: true},
-			&transfer.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal,
+			&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal,
 				Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit,
 				Members: []event.Principal{address("gus")}},
-			&transfer.Status{User: address("gus"), Guest: true},
-			&transfer.Status{User: address("known"), Guest: true})
+			&exportformat.Status{User: address("gus"), Guest: true},
+			&exportformat.Status{User: address("known"), Guest: true})
 		if s := f.State(); s.Enabled(address("gus")) == warns || !s.Enabled(address("ann")) || len(f.members()) != 1 {
 			t.Errorf("%s: the guest is enabled: %t", allowed, s.Enabled(address("gus")))
 		}
@@ -41,9 +41,9 @@ func TestAccountsOutsideOfTheSyncAreNamed(t *testing.T) {
 	f.do(&chat.SetDirectory{Directory: "corp", Secret: event.Secret{Sealed: []byte("sealed")},
 		Info: event.DirectoryInfo{URL: "ldaps://dc.contoso.test", BindDN: "cn=parley", Base: "dc=test"}})
 	res := f.overwrite("slack",
-		&transfer.User{User: address("ann"), Enabled: true},
-		&transfer.User{User: address("bot"), ID: event.MakeUserID("B1")},
-		&transfer.User{User: address("ext"), Enabled: true})
+		&exportformat.User{User: address("ann"), Enabled: true},
+		&exportformat.User{User: address("bot"), ID: event.MakeUserID("B1")},
+		&exportformat.User{User: address("ext"), Enabled: true})
 	if !tells(res, "NO SYNC", "ext@") || tells(res, "NO SYNC", "ann@") || tells(res, "NO SYNC", "bot@") {
 		t.Errorf("%+v", res.Notes)
 	}
@@ -53,13 +53,13 @@ func TestDeactivatedButEnabledIsNamed(t *testing.T) {
 	f, cy, off := newFirm(t), event.MakeUserID("U1"), event.MakeUserID("U2")
 	f.hire("dan", "Dan", directoryID(1))
 	f.overwrite("slack",
-		&transfer.User{User: address("cy"), ID: cy, Enabled: true},
-		&transfer.User{User: address("off"), ID: off})
+		&exportformat.User{User: address("cy"), ID: cy, Enabled: true},
+		&exportformat.User{User: address("off"), ID: off})
 	f.rename("cy", "cy.lund")
 	res := f.overwrite("slack",
-		&transfer.Status{User: address("cy"), ID: cy, Deactivated: true},
-		&transfer.Status{User: address("dan"), ID: event.MakeUserID("U3"), Deactivated: true},
-		&transfer.Status{User: address("off"), ID: off, Deactivated: true},
-		&transfer.Status{User: address("gone"), Deactivated: true})
+		&exportformat.Status{User: address("cy"), ID: cy, Deactivated: true},
+		&exportformat.Status{User: address("dan"), ID: event.MakeUserID("U3"), Deactivated: true},
+		&exportformat.Status{User: address("off"), ID: off, Deactivated: true},
+		&exportformat.Status{User: address("gone"), Deactivated: true})
 	differ(t, noted(res.Notes), []string{`2 account false sip:cy.lund@contoso.test "",sip:dan@contoso.test "Dan"`})
 }

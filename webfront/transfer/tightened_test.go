@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -21,7 +22,8 @@ import (
 	"parley/projections/history"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/files"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 func pick[T any](rng *rand.Rand, list ...T) (one T) {
@@ -127,10 +129,10 @@ func chatAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand, user chat.Ori
 // exportAll exports as the admin API does.
 func exportAll(t *testing.T, p *admintest.Pool) []string {
 	t.Helper()
-	return export(t, p, transfer.Selection{Timeline: p.Timeline, Hidden: hiddenIn(p)})
+	return export(t, p, exporter.Selection{Timeline: p.Timeline, Hidden: hiddenIn(p)})
 }
 
-func hiddenIn(p *admintest.Pool) transfer.History {
+func hiddenIn(p *admintest.Pool) exporter.History {
 	return func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
 		return p.Traces.Hidden(ctx, p.State(), room, first, last)
 	}
@@ -242,7 +244,7 @@ func TestRulesOfThePoolApplyToAFileWithoutThem(t *testing.T) {
 	from, to := admintest.New(t, ""), later(t)
 	town(t, from, 0)
 	tighten(t, from)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	if _, err := load(t, to, onlyKinds(t, lines, "ou", "user", "group", "add_in", "category"), false); err != nil {
 		t.Fatal(err)
 	}
@@ -281,9 +283,9 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 	open, _ := from.State().CategoryByName("Open")
 	open.Info.ChatHistory = false
 	from.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
-	importLevels := func(to *admintest.Pool, levels ...transfer.Level) (notes string, added int) {
+	importLevels := func(to *admintest.Pool, levels ...exportformat.Level) (notes string, added int) {
 		for _, level := range levels {
-			res, err := load(t, to, file(export(t, from, transfer.Selection{Level: level})), false)
+			res, err := load(t, to, file(export(t, from, exporter.Selection{Level: level})), false)
 			if err != nil {
 				t.Fatalf("level %s: %v", level, err)
 			}
@@ -294,13 +296,13 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 	}
 
 	whole := later(t)
-	notes, messages := importLevels(whole, transfer.All)
+	notes, messages := importLevels(whole, exportformat.All)
 	if !whole.State().Rights(stage.ID, bob).Join || !strings.Contains(notes, "GIVES ACCESS") {
 		t.Errorf("after the whole file, bob may %+v, and the notes are %s", whole.State().Rights(stage.ID, bob), notes)
 	}
 
 	to := later(t)
-	notes, added := importLevels(to, transfer.Users, transfer.Categories, transfer.RoomDirectory, transfer.Content)
+	notes, added := importLevels(to, exportformat.Users, exportformat.Categories, exportformat.RoomDirectory, exportformat.Content)
 	s := to.State()
 	if s.Rights(stage.ID, bob).Join || s.Role(stage.ID, bob) != 0 || !strings.Contains(notes, "* in Stage") ||
 		!strings.Contains(notes, string(bob)+" in Stage") {
@@ -310,7 +312,7 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 		t.Errorf("level by level, a role is missing, or %d of %d messages have arrived", added, messages)
 	}
 
-	importLevels(whole, transfer.RoomDirectory)
+	importLevels(whole, exportformat.RoomDirectory)
 	sameRights(t, from.State(), whole.State())
 }
 
@@ -319,7 +321,7 @@ func TestTightenedRulesWaitForTheFormat(t *testing.T) {
 	from, to := admintest.New(t, ""), admintest.NewBefore03(t, "")
 	town(t, from, 0)
 	tighten(t, from)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	to.Advance(24 * time.Hour)
 	to.RaiseFormat(t, event.Format06)
 	head := to.Log.Head()
@@ -358,20 +360,20 @@ func TestLoweredQuotas(t *testing.T) {
 	from.Must(t, boss, &chat.ChangeRoom{ID: lobby.ID, Info: lobby.Info})
 	from.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
 	from.Must(t, boss, &chat.SetConfiguration{Scope: limits.Scope, Info: limits.Info})
-	lines := export(t, from, transfer.Selection{Files: there})
+	lines := export(t, from, exporter.Selection{Files: there})
 
 	to := later(t)
 	x := target(to)
 	x.Files = shared(t, to, "bat")
 	to.Must(t, boss, &chat.SetConfiguration{Scope: "global", Info: limits.Info})
 	withoutLimits := onlyKinds(t, lines, "ou", "user", "group", "add_in", "category", "room", "file", "message")
-	_, err := transfer.Import(t.Context(), withoutLimits, x, false, func(string, int) {})
+	_, err := importer.Import(t.Context(), withoutLimits, x, false, func(string, int) {})
 	if !strings.Contains(fmt.Sprint(err), "for all files of this pool") {
 		t.Errorf("against the pool's own quota: %v", err)
 	}
 	for _, dry := range []bool{true, false} {
 		before := to.Log.Head().Offset
-		res, err := transfer.Import(t.Context(), file(lines), x, dry, func(string, int) {})
+		res, err := importer.Import(t.Context(), file(lines), x, dry, func(string, int) {})
 		if err != nil || len(res.Refused) != 1 || !dry && int(to.Log.Head().Offset-before) != res.Events {
 			t.Errorf("preview %t: %+v, %v", dry, res, err)
 		}
@@ -395,7 +397,7 @@ func TestRenamedLeaverIsListedOnce(t *testing.T) {
 	from.Must(t, bob, &chat.Join{Rooms: []event.RoomID{room}})
 	from.Must(t, bob, &chat.Post{Room: room, Text: "under the new address"})
 	from.Must(t, boss, &chat.RemoveUser{User: bob.By})
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	twice := rewrite(t, lines, func(row map[string]any) {
 		if former, ok := row["former_members"].([]any); ok {
 			row["former_members"] = append(former, map[string]any{"user": bob.By, "at": (from.Now() - 1).String()})
@@ -404,7 +406,7 @@ func TestRenamedLeaverIsListedOnce(t *testing.T) {
 	if _, err := load(t, to, twice, false); err != nil {
 		t.Fatal(err)
 	}
-	differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
+	differ(t, content(t, export(t, to, exporter.Selection{})), content(t, lines))
 }
 
 // A role without effect does not take anybody past the pool's barrier when the denial is lifted.
@@ -422,7 +424,7 @@ func TestRestoredRoleStaysBehindABarrier(t *testing.T) {
 	denying.Denied = []event.Principal{ben}
 	from.Must(t, boss, &chat.ChangeCategory{ID: category, Info: denying})
 	to.Advance(time.Hour)
-	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+	if _, err := load(t, to, file(export(t, from, exporter.Selection{})), false); err != nil {
 		t.Fatal(err)
 	}
 	to.Must(t, boss, &chat.ChangeCategory{ID: category, Info: info})
@@ -436,7 +438,7 @@ func TestTightenedExportNeedsApproval(t *testing.T) {
 	from, to := admintest.New(t, ""), later(t)
 	town(t, from, 0)
 	tighten(t, from)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	if _, err := load(t, to, file(lines), false); err != nil {
 		t.Fatal(err)
 	}
@@ -450,7 +452,7 @@ func TestTightenedExportNeedsApproval(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.Origin = boss.AsAdministrator(administrator)
-	_, err = transfer.Import(t.Context(), file(lines), x, false, func(string, int) {})
+	_, err = importer.Import(t.Context(), file(lines), x, false, func(string, int) {})
 	if err == nil || chat.AsRefusal(err).Rule != chat.RuleSecond || to.Log.Head() != head {
 		t.Errorf("without an approval: %v", err)
 	}
@@ -495,7 +497,7 @@ func TestReactionUnderAReusedAddress(t *testing.T) {
 func TestRedatedMessages(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 0)
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	misdated := func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
 		list, err := from.History(ctx, room, first, last)
 		for i := range list {
@@ -508,7 +510,7 @@ func TestRedatedMessages(t *testing.T) {
 		return list, err
 	}
 	var got []string
-	err := transfer.Export(t.Context(), from.State(), misdated, transfer.Selection{}, func(line []byte) error {
+	err := exporter.Export(t.Context(), from.State(), misdated, exporter.Selection{}, func(line []byte) error {
 		got = append(got, string(line))
 		return nil
 	})
@@ -527,16 +529,16 @@ func TestLargeGroup(t *testing.T) {
 		rows = append(rows, chat.ImportRow{Kind: bulk.KindUser, Address: fmt.Sprintf("u%d@contoso.test", i),
 			MemberOf: []string{"All"}})
 	}
-	for _, step := range transfer.Directory(rows) {
+	for _, step := range importer.Directory(rows) {
 		from.Must(t, boss, step)
 	}
-	lines := export(t, from, transfer.Selection{})
+	lines := export(t, from, exporter.Selection{})
 	for _, changes := range []bool{true, false} {
 		if res, err := load(t, to, file(lines), false); err != nil || (res.Events > 0) != changes {
 			t.Fatalf("%d events: %v", res.Events, err)
 		}
 	}
-	if !slices.Equal(content(t, export(t, to, transfer.Selection{})), content(t, lines)) {
+	if !slices.Equal(content(t, export(t, to, exporter.Selection{})), content(t, lines)) {
 		t.Error("the rows differ")
 	}
 }
@@ -554,7 +556,7 @@ func TestNoteNamesTheGroup(t *testing.T) {
 		Access: []event.Access{{Principal: desk, Role: event.RoleMember}}})
 	wall.Info.Allowed = []event.Principal{address("carol")}
 	from.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
-	res, err := load(t, later(t), file(export(t, from, transfer.Selection{})), true)
+	res, err := load(t, later(t), file(export(t, from, exporter.Selection{})), true)
 	if err != nil || !strings.Contains(fmt.Sprint(res.Notes), string(desk)+` "Desk" in Stage`) {
 		t.Errorf("%v, %v", res.Notes, err)
 	}

@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/exporter"
+	"parley/webfront/transfer/importer"
 )
 
 const ann, ben event.Principal = "sip:ann@contoso.test", "sip:ben@contoso.test"
@@ -24,15 +26,15 @@ func walledPool(t *testing.T) *admintest.Pool {
 
 func TestImportAtAWall(t *testing.T) {
 	p, mixed := walledPool(t), event.RoomID(groupID(1))
-	room := func(id event.RoomID, name string, members ...event.Principal) *transfer.Room {
-		return &transfer.Room{ID: id, Name: name, Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit, Members: members}
+	room := func(id event.RoomID, name string, members ...event.Principal) *exportformat.Room {
+		return &exportformat.Room{ID: id, Name: name, Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit, Members: members}
 	}
-	message := func(room event.RoomID, n int, by event.Principal) *transfer.Message {
+	message := func(room event.RoomID, n int, by event.Principal) *exportformat.Message {
 		m := oldMessage(n)
 		m.Room, m.Author = room, by
 		return m
 	}
-	rows := []any{&transfer.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+	rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
 		room(oldRoom, "Desk", ann), room(mixed, "Mixed", ann, ben),
 		message(oldRoom, 1, ann), message(oldRoom, 2, ben), message(oldRoom, 3, "sip:yves@old.test"), message(mixed, 1, ann)}
 	for i, c := range []struct {
@@ -62,8 +64,8 @@ func TestImportAtAWall(t *testing.T) {
 func TestAnImportTellsOfFrozenRooms(t *testing.T) {
 	p := walledPool(t)
 	piece := func(dry bool, first int, authors ...event.Principal) string {
-		rows := []any{&transfer.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
-			&transfer.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit}}
+		rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+			&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit}}
 		for i, by := range authors {
 			m := oldMessage(first + i)
 			m.Author = by
@@ -88,7 +90,7 @@ func TestAnImportTellsOfFrozenRooms(t *testing.T) {
 }
 
 func TestAnExportNamesTheWallsThatItLacks(t *testing.T) {
-	lines := export(t, walledPool(t), transfer.Selection{})
+	lines := export(t, walledPool(t), exporter.Selection{})
 	for p, want := range map[*admintest.Pool]bool{later(t): true, walledPool(t): false} {
 		if res, err := load(t, p, file(lines), true); err != nil || slices.Contains(noted(res.Notes), "1 wall false deals") != want {
 			t.Errorf("%q, %v", noted(res.Notes), err)
@@ -99,7 +101,7 @@ func TestAnExportNamesTheWallsThatItLacks(t *testing.T) {
 func TestAnImportNamesWhoLeavesASide(t *testing.T) {
 	p, desk := walledPool(t), groupID(1)
 	p.Must(t, boss, &chat.CreateGroup{ID: desk, Info: event.GroupInfo{Name: "Desk"}})
-	emptyDesk := export(t, p, transfer.Selection{})
+	emptyDesk := export(t, p, exporter.Selection{})
 	const cat event.Principal = "sip:cat@contoso.test"
 	p.Must(t, boss, &chat.CreateUser{User: cat, Info: event.UserInfo{Enabled: true}})
 	p.Must(t, boss, &chat.ChangeGroup{ID: desk, Info: event.GroupInfo{Name: "Desk"}, Add: []event.Principal{cat}})
@@ -107,7 +109,7 @@ func TestAnImportNamesWhoLeavesASide(t *testing.T) {
 	to := target(p)
 	to.Overwrite = true
 	for _, dry := range []bool{true, false} {
-		res, err := transfer.Import(t.Context(), file(emptyDesk), to, dry, func(string, int) {})
+		res, err := importer.Import(t.Context(), file(emptyDesk), to, dry, func(string, int) {})
 		if err != nil || !tells(res, "off a side", "cat@contoso.test") {
 			t.Errorf("preview %t: %q, %v", dry, noted(res.Notes), err)
 		}

@@ -75,7 +75,7 @@ func buildExample(t *testing.T) string {
 		"go.sum":  readFile(t, source, "go.sum"),
 		"main.go": fileOfManual(t, "main.go"),
 		// TestAdapterOfTheManual compares this file with docs/develop/extend.md.
-		"lines/lines.go": readFile(t, source, "internal/testutil/released/testdata/lines02/lines.go"),
+		"lines/lines.go": readFile(t, source, "app/e2e/ownbuild/testdata/lines/lines.go"),
 	} {
 		file := filepath.Join(module, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {

@@ -49,7 +49,7 @@ var plantedBugs = append([]plantedBug{
 		Is: "|| !listable(user):", Becomes: "|| !listable(user) && !(BUG && st.IsGuest(c.in.User)):",
 	}},
 	{guestOracle, guestLearnsName, "guest#1", planted.Bug{
-		Name: "a guest is told the category of a room", File: "webfront/browser/internal/view/rooms.go",
+		Name: "a guest is told the category of a room", File: "webfront/browser/view/rooms.go",
 		Is: "if st.IsGuest(user) {", Becomes: "if st.IsGuest(user) && !BUG {",
 	}},
 	{"read markers", "a message becomes read that no device has shown",
@@ -112,7 +112,7 @@ var plantedBugs = append([]plantedBug{
 			return target, durable.Sync(dir)`,
 	}},
 	{"preview", "a change has other events than its preview", "create-room#1", planted.Bug{
-		Name: "a preview has only the first event", File: "webfront/admin/internal/core/change.go",
+		Name: "a preview has only the first event", File: "webfront/admin/core/change.go",
 		Is: "all.Events = append(all.Events, d.Events...)",
 		Becomes: `if BUG { d.Events = d.Events[:min(1, len(d.Events))] }
 			all.Events = append(all.Events, d.Events...)`,
@@ -228,7 +228,7 @@ var plantedBugs = append([]plantedBug{
 		Is: "return reader.Covers(feed, room) }", Becomes: "return !BUG && reader.Covers(feed, room) }",
 	}},
 	{newMatchOracle, matchIsNotNew, "topic-feed#2 post#9", planted.Bug{
-		Name: "a topic feed counts its owner's messages", File: "webfront/browser/internal/pagestream/topicfeeds.go",
+		Name: "a topic feed counts its owner's messages", File: "webfront/browser/pagestream/topicfeeds.go",
 		Is: "if m != nil && !st.Wrote(", Becomes: "if m != nil && BUG || m != nil && !st.Wrote(",
 	}},
 	{"counts", "a room counts other members than it lists", "post#1", planted.Bug{
@@ -266,11 +266,11 @@ var plantedBugs = append([]plantedBug{
 		Is: "f.TextEvents(); len(texts) > 0", Becomes: "f.TextEvents(); !BUG && len(texts) > 0",
 	}},
 	{"export and import", "an empty pool refuses an export: rule R1", "deny#7", planted.Bug{
-		Name: "an import applies today's rules to old rows", File: "webfront/transfer/internal/importer/restoring.go",
+		Name: "an import applies today's rules to old rows", File: "webfront/transfer/importer/restoring.go",
 		Is: "|| r.categories[category]", Becomes: "|| !BUG && r.categories[category]",
 	}},
 	{"export and import", "an import gives access that the exporting pool denies", "barrier#1", planted.Bug{
-		Name: "an import opens the rooms of a barrier", File: "webfront/transfer/internal/importer/rooms.go",
+		Name: "an import opens the rooms of a barrier", File: "webfront/transfer/importer/rooms.go",
 		Is: "p.disableWithoutWalls(s, v.Walls, &info)", Becomes: "if !BUG { p.disableWithoutWalls(s, v.Walls, &info) }",
 	}},
 	{"health", "a request fails", "post#1 browse#15", planted.Bug{

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"parley/internal/base/class"
-	"parley/webfront/transfer"
+	"parley/internal/export/exportformat"
 )
 
 // importTries is how many nodes may be lost during an import before it ends.
@@ -17,14 +17,14 @@ const importTries = 3
 // lost meanwhile, lost is called and the next node goes on: it gets the same request, and skips what is done.
 func (c *Client) Import(ctx context.Context, r Request, rows int64, progress func(pass string, done, rows int64), lost func(error), res any) error {
 	type step struct {
-		Pass string               `json:"pass"`
-		Done int64                `json:"rows_done"`
-		Room *transfer.Comparison `json:"room"`
+		Pass string                   `json:"pass"`
+		Done int64                    `json:"rows_done"`
+		Room *exportformat.Comparison `json:"room"`
 
 		Result json.RawMessage `json:"result"` // of an import whose comparison has failed
 	}
-	var rooms []transfer.Comparison
-	if data, ok := res.(*transfer.Result); ok {
+	var rooms []exportformat.Comparison
+	if data, ok := res.(*exportformat.Result); ok {
 		defer func() { data.Rooms = append(rooms, data.Rooms...) }()
 	}
 	for try, done := 1, int64(0); ; try++ {

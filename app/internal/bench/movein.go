@@ -19,7 +19,7 @@ import (
 	"parley/app/internal/importer/mgc"
 	"parley/app/internal/importer/mgc/mgctest"
 	"parley/internal/base/wait"
-	"parley/webfront/transfer"
+	"parley/internal/export/exportformat"
 )
 
 // The old server, and how often a move is interrupted.
@@ -116,14 +116,14 @@ func oldServer(ctx context.Context, o *options, name string, messages int, text 
 	}
 	defer f.Close() //nolint:errcheck // it was only read
 	began := time.Now()
-	rows, err := transfer.NewReader(f)
+	rows, err := exportformat.NewReader(f)
 	for err == nil {
 		_, err = rows.Next()
 	}
 	if !errors.Is(err, io.EOF) {
 		return d, err
 	}
-	d.messages, d.read = rows.Counts[transfer.RowMessage], time.Since(began)
+	d.messages, d.read = rows.Counts[exportformat.RowMessage], time.Since(began)
 	return d, os.RemoveAll(dir)
 }
 
@@ -201,7 +201,7 @@ func importDump(ctx context.Context, o *options, pool string, d dump) error {
 	req := apiclient.Request{Method: http.MethodPost, Path: []string{"data", "import"}, Key: uuid.NewString(),
 		Upload: func() (io.ReadCloser, error) { return os.Open(d.file) }}
 	began, last := time.Now(), ""
-	var res transfer.Result
+	var res exportformat.Result
 	err = api.Import(ctx, req, 0, func(pass string, _, _ int64) {
 		if pass != last {
 			last = pass
@@ -246,12 +246,12 @@ func killedMove(ctx context.Context, o *options, d dump) (messages int, err erro
 	}
 	export, err := exportfile.Create(exportfile.Std, io.Discard)
 	if err == nil {
-		err = api.Stream(ctx, apiclient.Get(url.Values{"level": {string(transfer.Content)}}, "data", "export"), export.Line)
+		err = api.Stream(ctx, apiclient.Get(url.Values{"level": {string(exportformat.Content)}}, "data", "export"), export.Line)
 	}
 	if err != nil {
 		return 0, err
 	}
-	if messages = export.Counts[transfer.RowMessage]; messages != d.messages {
+	if messages = export.Counts[exportformat.RowMessage]; messages != d.messages {
 		err = fmt.Errorf("after %d kills the pool has %d messages, and the source %d", kills, messages, d.messages)
 	}
 	return messages, err

@@ -19,7 +19,7 @@ import (
 	"parley/app/internal/importer/lync"
 	"parley/app/internal/importer/mgc/mgctest"
 	"parley/internal/testutil/freeport"
-	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 // pageUser signs in to the chat page, and returns a function that gets a route.
@@ -81,18 +81,18 @@ func TestMovingInFromPersistentChat(t *testing.T) {
 	}
 	history := func(room int) string { return "rooms/" + mgctest.GUID("room", room) + "/history?limit=100" }
 
-	var all []browser.Message
+	var all []view.Message
 	for room := 1; room <= 3; room++ {
-		var page struct{ Messages []browser.Message }
+		var page struct{ Messages []view.Message }
 		if code, body := as["user1"](history(room)); code != http.StatusOK || json.Unmarshal(body, &page) != nil {
 			t.Fatalf("room %d: %d %s", room, code, body)
 		}
-		if !slices.IsSortedFunc(page.Messages, func(a, b browser.Message) int { return a.At.Compare(b.At) }) {
+		if !slices.IsSortedFunc(page.Messages, func(a, b view.Message) int { return a.At.Compare(b.At) }) {
 			t.Errorf("room %d is not in the order of posting", room)
 		}
 		all = append(all, page.Messages...)
 	}
-	slices.SortFunc(all, func(a, b browser.Message) int { return a.At.Compare(b.At) })
+	slices.SortFunc(all, func(a, b view.Message) int { return a.At.Compare(b.At) })
 	if len(all) != 100 || all[97].Title != "Report 97" || len(all[13].Files) != 1 {
 		t.Fatalf("user1 reads %d messages: %+v", len(all), all)
 	}
@@ -122,7 +122,7 @@ func TestMovingInFromPersistentChat(t *testing.T) {
 		return len(archived.Messages) == len(all)
 	})
 	for _, m := range archived.Messages {
-		if !slices.ContainsFunc(all, func(o browser.Message) bool {
+		if !slices.ContainsFunc(all, func(o view.Message) bool {
 			return convert.Time(o.At) == m.PostedAt && o.Text == m.Text && o.Title == m.Title && o.By.Address == m.Author.Address()
 		}) {
 			t.Errorf("the archive has another message: %+v", m)

@@ -19,10 +19,10 @@ import (
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/exportfile"
 	"parley/internal/base/class"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
-	"parley/webfront/transfer"
 )
 
 func (a *app) dataCmd() *cobra.Command {
@@ -154,7 +154,7 @@ func (d *dataExport) run(ctx context.Context, q url.Values) error {
 		}
 	}
 	if d.report != "" {
-		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), transfer.Result{Counts: out.Counts}, nil); err != nil {
+		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), exportformat.Result{Counts: out.Counts}, nil); err != nil {
 			return err
 		}
 	}
@@ -247,7 +247,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 	return cmd
 }
 
-func (a *app) sayImported(res transfer.Result) error {
+func (a *app) sayImported(res exportformat.Result) error {
 	a.Warn(res.Coverage...)
 	a.Warn(res.Duplicates...)
 	if a.JSON {
@@ -272,7 +272,7 @@ func (a *app) sayImported(res transfer.Result) error {
 const roomsShown = 30
 
 // sayRooms prints the two sides of the rooms, those that differ first.
-func (a *app) sayRooms(res transfer.Result) {
+func (a *app) sayRooms(res exportformat.Result) {
 	if len(res.Rooms) == 0 || a.Quiet {
 		return
 	}
@@ -296,7 +296,7 @@ func (a *app) sayRooms(res transfer.Result) {
 }
 
 func (a *app) importFile(ctx context.Context, name string, query url.Values, changes *shell.ChangeFlags,
-) (res transfer.Result, err error) {
+) (res exportformat.Result, err error) {
 	c, err := a.Client()
 	if err != nil {
 		return res, err

@@ -14,28 +14,28 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/importer/mgc/mgctest"
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/freeport"
-	"parley/webfront/transfer"
 )
 
 // withoutWord returns a converted file as a converter would write it that loses a word.
 func withoutWord(t *testing.T, file, word string) string {
 	t.Helper()
-	in, err := transfer.NewReader(strings.NewReader(text(t, file)))
+	in, err := exportformat.NewReader(strings.NewReader(text(t, file)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var lines bytes.Buffer
-	out := transfer.NewWriter(func(line []byte) error {
+	out := exportformat.NewWriter(func(line []byte) error {
 		lines.Write(append(line, '\n'))
 		return nil
 	})
 	for err = out.Put(&in.Header); err == nil; {
-		var row transfer.Row
+		var row exportformat.Row
 		if row, err = in.Next(); err != nil {
 			break
 		}
-		if m, ok := row.Value.(*transfer.Message); ok {
+		if m, ok := row.Value.(*exportformat.Message); ok {
 			m.Text = strings.ReplaceAll(m.Text, word, "")
 		}
 		err = out.Put(row.Value)
@@ -102,7 +102,7 @@ func TestOutputOfTheProof(t *testing.T) {
 	has(load(shell.ExitFailed, faulty), total, sum,
 		"MISSING: words 1,", `1709283600000100 in desk: "not"`, "0 of 1 rooms")
 	has(text(t, in("report.html")), "Failed", "<h2>Totals</h2>", "1 MISSING", "in desk: &#34;not&#34;")
-	var res transfer.Result
+	var res exportformat.Result
 	err = json.NewDecoder(strings.NewReader(load(shell.ExitFailed, faulty, "--json"))).Decode(&res)
 	if err != nil || res.Contents == nil || res.Contents.Words.Missing != 1 ||
 		len(res.Rooms) != 1 || res.Rooms[0].Equal {

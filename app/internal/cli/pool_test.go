@@ -22,7 +22,7 @@ func TestWarnings(t *testing.T) {
 func TestTopStatesACauseOnce(t *testing.T) {
 	problems := []string{"leader: none"}
 	nodes := []adminapi.NodeStatus{{Node: "n1", Problems: problems}, {Node: "n2", Problems: problems}}
-	if text, err := (view{Nodes: nodes}).text(); err != nil || !strings.Contains(text, "! n1, n2: leader: none\n\n") {
+	if text, err := (frame{Nodes: nodes}).text(); err != nil || !strings.Contains(text, "! n1, n2: leader: none\n\n") {
 		t.Error(text, err)
 	}
 }

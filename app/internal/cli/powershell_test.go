@@ -24,11 +24,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -53,7 +53,7 @@ func newWorkstation(t *testing.T) *workstation {
 }
 
 func (w *workstation) addNode(id event.NodeID) {
-	w.pool.Nodes = append(w.pool.Nodes, admin.Member{ID: id, State: admin.StateVoter})
+	w.pool.Nodes = append(w.pool.Nodes, adminapi.Member{ID: id, State: adminapi.StateVoter})
 	node := chat.Origin{By: event.NodePrincipal(id), Node: id, Trusted: true}
 	w.pool.Must(w.T, node, &chat.StartNode{Version: "test"})
 }

@@ -18,6 +18,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 // terminalWith returns a terminal on which somebody has typed a line.
@@ -47,9 +48,9 @@ func TestQuestionBeforeErasingNamesTheCount(t *testing.T) {
 	pool := admintest.New(t, "")
 	fill(t, pool)
 	token, hash := pki.NewToken()
-	api, err := admin.New(admin.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler),
+	api, err := admin.New(core.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler),
 		Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
-		Credentials: []admin.Credential{{Name: "boss", SHA256: hash}}})
+		Credentials: []core.Credential{{Name: "boss", SHA256: hash}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,6 +35,7 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/admin/core"
 )
 
 //suite:slow it starts the program hundreds of times
@@ -155,9 +156,9 @@ func serveAPI(t testing.TB, poolDir string, pool *admintest.Pool) string {
 	check(err)
 	id, err := pki.LoadIdentity(c.TLS.CA, c.TLS.Cert, c.TLS.Key)
 	check(err)
-	api, err := admin.New(admin.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
+	api, err := admin.New(core.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
 		PageURL:     func() string { return "https://chat.test" },
-		Credentials: []admin.Credential{{Name: c.Admin.Credentials[0].Name, SHA256: c.Admin.Credentials[0].SHA256}}})
+		Credentials: []core.Credential{{Name: c.Admin.Credentials[0].Name, SHA256: c.Admin.Credentials[0].SHA256}}})
 	check(err)
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	check(err)

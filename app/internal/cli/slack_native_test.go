@@ -11,10 +11,10 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/freeport"
 	"parley/internal/text/spans"
-	"parley/webfront/browser"
-	"parley/webfront/transfer"
+	"parley/webfront/browser/view"
 )
 
 // slackMove is a sandbox with an empty room general, and an export of Slack for it.
@@ -83,8 +83,8 @@ func (m *slackMove) convert(options ...string) (converted string) {
 
 // importedRoom is a room with the messages that a user sees in it.
 type importedRoom struct {
-	browser.Room
-	Messages []browser.Message
+	view.Room
+	Messages []view.Message
 }
 
 // rooms returns the rooms of a user that have imported messages, by the text of the first one.
@@ -93,7 +93,7 @@ func (m *slackMove) rooms(user string) map[string]importedRoom {
 	get := chatPage(m.t, m.node, filepath.Join(m.dir, "ca.pem"), user)
 	rooms := map[string]importedRoom{}
 	for _, room := range roomsToEnter(m.t, get) {
-		var page struct{ Messages []browser.Message }
+		var page struct{ Messages []view.Message }
 		if err := json.Unmarshal(get("/chat/v1/rooms/"+string(room.ID)+"/history"), &page); err != nil {
 			m.t.Fatal(err)
 		}
@@ -134,7 +134,7 @@ func TestSlackHistoryIsNative(t *testing.T) {
 // linkToGeneral returns the link in the room desk, which shows only the first and the last message of its thread.
 func (m *slackMove) linkToGeneral() spans.Span {
 	m.t.Helper()
-	shown := slices.DeleteFunc(m.rooms("alice")["Which?"].Messages, func(m browser.Message) bool { return m.InThread })
+	shown := slices.DeleteFunc(m.rooms("alice")["Which?"].Messages, func(m view.Message) bool { return m.InThread })
 	if len(shown) != 2 {
 		m.t.Fatalf("the room shows %+v", shown)
 	}
@@ -166,7 +166,7 @@ func TestSlackPreviewAgreesWithTheImport(t *testing.T) {
 	m.export["dms.json"] = `[{"id":"D4","members":["U1","U6"]},` + m.export["dms.json"][1:]
 	m.export["D4/2024-03-01.json"] = `[{"user":"U6","ts":"1709283600.000100","text":"in D4"}]`
 	summary := func(said string) (lines []string) {
-		var result transfer.Result
+		var result exportformat.Result
 		if err := json.Unmarshal([]byte(said), &result); err != nil {
 			t.Fatal(err)
 		}

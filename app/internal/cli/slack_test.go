@@ -20,6 +20,7 @@ import (
 
 	"parley/internal/testutil/freeport"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 // An export of Slack comes into a pool, and users find on the chat page what they saw in Slack, and nothing else.
@@ -129,15 +130,15 @@ func firstEvent(t *testing.T, stream io.Reader) []byte {
 }
 
 // roomsToEnter returns the rooms that a user finds and may enter, and the direct conversations in the user's list.
-func roomsToEnter(t *testing.T, get func(path string) []byte) []browser.Room {
+func roomsToEnter(t *testing.T, get func(path string) []byte) []view.Room {
 	var found, listed browser.Rooms
 	err := errors.Join(json.Unmarshal(get("/chat/v1/rooms?find="), &found),
 		json.Unmarshal(get("/chat/v1/events"), &listed))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.Concat(slices.DeleteFunc(found.Rooms, func(r browser.Room) bool { return !r.MayEnter }),
-		slices.DeleteFunc(listed.Rooms, func(r browser.Room) bool { return !r.Direct }))
+	return slices.Concat(slices.DeleteFunc(found.Rooms, func(r view.Room) bool { return !r.MayEnter }),
+		slices.DeleteFunc(listed.Rooms, func(r view.Room) bool { return !r.Direct }))
 }
 
 // shownTo returns the messages of all rooms that a user may read.
@@ -148,7 +149,7 @@ func shownTo(t *testing.T, get func(path string) []byte) (all []string) {
 		}
 	}
 	for _, r := range roomsToEnter(t, get) {
-		var h struct{ Messages []browser.Message }
+		var h struct{ Messages []view.Message }
 		read("/rooms/"+string(r.ID)+"/history", &h)
 		for _, m := range h.Messages {
 			if m.Replaces != 0 || m.Hidden {

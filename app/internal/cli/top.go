@@ -22,8 +22,8 @@ import (
 	"parley/log/event"
 )
 
-// view is what `pool top` shows of one moment.
-type view struct {
+// frame is what `pool top` shows of one moment.
+type frame struct {
 	Time  time.Time             `json:"time"`
 	Rate  float64               `json:"events_per_second"`
 	Nodes []adminapi.NodeStatus `json:"nodes"`
@@ -32,15 +32,15 @@ type view struct {
 }
 
 // committed returns the offset up to which the pool has committed events.
-func (v view) committed() (o event.Offset) {
+func (v frame) committed() (o event.Offset) {
 	for _, n := range v.Nodes {
 		o = max(o, n.Committed)
 	}
 	return o
 }
 
-// after sets the rate since the view before, if the pool has answered both times.
-func (v view) after(before view) view {
+// after sets the rate since the frame before, if the pool has answered both times.
+func (v frame) after(before frame) frame {
 	v.Rate = 0
 	if d := v.Time.Sub(before.Time); d > 0 && before.Nodes != nil && v.committed() > before.committed() {
 		v.Rate = float64(v.committed()-before.committed()) / d.Seconds()
@@ -48,8 +48,8 @@ func (v view) after(before view) view {
 	return v
 }
 
-// text returns the view in lines, with what needs attention first.
-func (v view) text() (string, error) {
+// text returns the frame in lines, with what needs attention first.
+func (v frame) text() (string, error) {
 	var b bytes.Buffer
 	if v.Error != "" {
 		fmt.Fprintf(&b, "%s\n! %s\n", v.Time.Format(time.TimeOnly), show.Line(v.Error))
@@ -104,12 +104,12 @@ func (a *app) poolTopCmd() *cobra.Command {
 			return fmt.Errorf("pool top: %w", err)
 		}
 		ctx := cmd.Context()
-		var v view
+		var v frame
 		for range wait.NowAndTicks(ctx, every) {
 			if v = a.look(ctx, c).after(v); ctx.Err() != nil {
 				break
 			}
-			if err := a.showView(v); err != nil {
+			if err := a.showFrame(v); err != nil {
 				return fmt.Errorf("pool top: %w", err)
 			}
 			if times--; times == 0 {
@@ -121,9 +121,9 @@ func (a *app) poolTopCmd() *cobra.Command {
 	return cmd
 }
 
-// look asks the pool for a view.
-func (a *app) look(ctx context.Context, c *apiclient.Client) view {
-	v := view{Time: time.Now()}
+// look asks the pool for a frame.
+func (a *app) look(ctx context.Context, c *apiclient.Client) frame {
+	v := frame{Time: time.Now()}
 	var err error
 	if v.Nodes, err = c.Status(ctx); err == nil {
 		c.Complete(ctx, v.Nodes)
@@ -135,8 +135,8 @@ func (a *app) look(ctx context.Context, c *apiclient.Client) view {
 	return v
 }
 
-// showView replaces the text of a terminal by a view. Elsewhere it adds the view.
-func (a *app) showView(v view) error {
+// showFrame replaces the text of a terminal by a frame. Elsewhere it adds the frame.
+func (a *app) showFrame(v frame) error {
 	if a.JSON {
 		return a.Emit(v)
 	}

@@ -10,8 +10,8 @@ import (
 
 func TestView(t *testing.T) {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	before := view{Time: at, Nodes: []adminapi.NodeStatus{{Node: "n1", Committed: 100}}}
-	v := view{Time: at.Add(2 * time.Second), Nodes: []adminapi.NodeStatus{
+	before := frame{Time: at, Nodes: []adminapi.NodeStatus{{Node: "n1", Committed: 100}}}
+	v := frame{Time: at.Add(2 * time.Second), Nodes: []adminapi.NodeStatus{
 		{Node: "n1", State: adminapi.StateLeader, Committed: 300, Version: "0.2", Sessions: 7, Clients: 3},
 		{Node: "n2", State: adminapi.StateVoter, Committed: 290, Lag: 10, Version: "0.2", Drained: true, Problems: []string{"disk: 95 % full\x1b[2J"}}},
 		Feeds: []adminapi.FeedStatus{{Feed: "archive", State: "failing", Owner: "n1", Backlog: 40, OldestAgeSeconds: 61.2, LastError: "no such\ndirectory"}}}.after(before)
@@ -31,7 +31,7 @@ archive  failing  n1     40       1m1s
 		t.Errorf("%v\ngot:\n%s\nwant:\n%s", err, got, want)
 	}
 
-	lost := view{Time: at.Add(4 * time.Second), Error: "no node answers"}.after(v)
+	lost := frame{Time: at.Add(4 * time.Second), Error: "no node answers"}.after(v)
 	if got, _ := lost.text(); got != "12:00:04\n! no node answers\n" {
 		t.Errorf("got %q", got)
 	}

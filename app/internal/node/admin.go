@@ -20,6 +20,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 	"parley/webfront/browser"
 )
 
@@ -112,8 +113,8 @@ func (p adminPool) Rebuild(ctx context.Context, name string) error {
 // Feeds returns this node's view of the compliance feeds.
 func (p adminPool) Feeds() []adminapi.FeedStatus { return p.n.archives.Status() }
 
-func (n *Node) adminOptions() admin.Options {
-	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
+func (n *Node) adminOptions() core.Options {
+	o := core.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Silent: n.members.Silent, Attempts: &n.attempts, Threads: n.views, SingleSignOn: n.provider,
 		Spans:          n.views.Mentions.Rows.Spans,
@@ -126,7 +127,7 @@ func (n *Node) adminOptions() admin.Options {
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows,
 		Search: n.views.Search, Receipts: n.purgeableUpTo,
 		Files: n.files,
-		FeedOps: admin.FeedOps{
+		FeedOps: core.FeedOps{
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
 			Mailbox: n.archives.Mailbox, MoveWarning: n.archives.MoveWarning, Holdings: n.archives.Holdings,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
@@ -153,7 +154,7 @@ func (n *Node) adminOptions() admin.Options {
 		refuseOutsideWrites(&o)
 	}
 	for _, c := range n.cfg.Admin.Credentials {
-		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
+		o.Credentials = append(o.Credentials, core.Credential{Name: c.Name, SHA256: c.SHA256})
 	}
 	return o
 }

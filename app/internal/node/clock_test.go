@@ -20,7 +20,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 const oneDay = 24 * time.Hour
@@ -138,7 +138,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	}
 
 	// People get all messages in the order of posting, also when they go on from the misdated one.
-	var page struct{ Messages []browser.Message }
+	var page struct{ Messages []view.Message }
 	for query, want := range map[string]string{"": "[before ahead after later]", "?after=2": "[after later]"} {
 		m.send(m.alice, "GET", m.alice.url+"/rooms/"+string(m.room)+"/history"+query, "", &page)
 		var texts []string

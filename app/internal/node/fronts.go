@@ -21,6 +21,7 @@ import (
 	"parley/sipfront/flow"
 	"parley/sipfront/kerberos"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 	"parley/webfront/page"
 )
 
@@ -124,7 +125,7 @@ func (n *Node) fqdn() string {
 	return string(n.id) + "." + n.cfg.Domain
 }
 
-var _ browser.MentionFinder = webBackend{}
+var _ view.MentionFinder = webBackend{}
 
 // openBrowser lets browsers in.
 func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {

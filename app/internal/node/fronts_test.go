@@ -20,6 +20,8 @@ import (
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 	"parley/webfront/browser"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // both is a user with two devices: a SIP client on one node, and a browser on another.
@@ -34,7 +36,7 @@ type both struct {
 	notices []xccos.Item // that the SIP client has got
 
 	mu   sync.Mutex
-	told []browser.Told
+	told []pagestream.Told
 }
 
 func (x *trio) both(name string, sip, web int, rooms map[string]event.RoomID) *both {
@@ -55,7 +57,7 @@ func (x *trio) both(name string, sip, web int, rooms map[string]event.RoomID) *b
 	x.t.Cleanup(func() { resp.Body.Close() })
 	go func() {
 		for s := bufio.NewScanner(resp.Body); s.Scan(); {
-			var t browser.Told
+			var t pagestream.Told
 			if data, ok := strings.CutPrefix(s.Text(), "data: "); ok && json.Unmarshal([]byte(data), &t) == nil {
 				b.mu.Lock()
 				b.told = append(b.told, t)
@@ -143,7 +145,7 @@ func unmarked(p *xccos.Post) string {
 }
 
 // said is the text of a message in the web client.
-func said(m *browser.Message) string {
+func said(m *view.Message) string {
 	if m.Withdrawn {
 		return deleted
 	}

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos"
 	"parley/webfront/browser"
-	"parley/webfront/transfer"
 )
 
 // Recent history, then the oldest, then the middle come into a room where somebody talks. All doors have the order of posting.
@@ -34,10 +34,10 @@ func TestImportedHistoryAtAllDoors(t *testing.T) {
 	load := func(ids ...int) {
 		t.Helper()
 		var file bytes.Buffer
-		w := transfer.NewWriter(func(line []byte) error { _, err := fmt.Fprintf(&file, "%s\n", line); return err })
-		err := w.Put(&transfer.Header{Domain: "old.test", Level: transfer.All})
+		w := exportformat.NewWriter(func(line []byte) error { _, err := fmt.Fprintf(&file, "%s\n", line); return err })
+		err := w.Put(&exportformat.Header{Domain: "old.test", Level: exportformat.All})
 		for _, id := range ids {
-			err = errors.Join(err, w.Put(&transfer.Message{Room: desk.ID, MessageID: uint64(id), Author: "sip:zoe@old.test", PostedAt: year(id), Text: fmt.Sprint("word ", id)}))
+			err = errors.Join(err, w.Put(&exportformat.Message{Room: desk.ID, MessageID: uint64(id), Author: "sip:zoe@old.test", PostedAt: year(id), Text: fmt.Sprint("word ", id)}))
 		}
 		if err := errors.Join(err, w.End()); err != nil {
 			t.Fatal(err)

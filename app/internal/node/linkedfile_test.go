@@ -8,6 +8,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 func TestAuditorsGetAFileThatOnlyAnotherRoomLinksTo(t *testing.T) {
@@ -26,7 +27,7 @@ func TestAuditorsGetAFileThatOnlyAnotherRoomLinksTo(t *testing.T) {
 	desk := "/rooms/" + string(rooms["Desk"])
 	var up browser.Upload
 	c.send(alice, "POST", alice.url+desk+"/files/key?name=a.txt&size=4", "plan", &up)
-	alice.ask("POST", desk+"/posts", browser.Post{Key: "1", Text: "here", Files: []browser.File{*up.File}})
+	alice.ask("POST", desk+"/posts", browser.Post{Key: "1", Text: "here", Files: []view.File{*up.File}})
 	link := event.Link{Kind: event.LinkFile, URI: chat.FileURI("contoso.test", rooms["Desk"], up.File.ID, "txt")}
 	c.do(chat.Origin{By: "admin:test", Trusted: true}, &chat.ImportMessages{Room: rooms["Linking"],
 		Messages: []chat.ImportedMessage{{ID: 1, Author: "sip:b@x", PostedAt: 1e18, Links: []event.Link{link}}}})

@@ -47,7 +47,7 @@ var waysToAnAccount = []wayToAnAccount{
 			const rows = `{"rows":[{"line":1,"kind":"user","address":%q,"email":%q}]}`
 			return p.administer("POST", "/directory/import", rows, address, mail)
 		}},
-	{"data import", "webfront/transfer/internal/importer/", true, duplicateWarning, (*accessPool).importAccount},
+	{"data import", "webfront/transfer/importer/", true, duplicateWarning, (*accessPool).importAccount},
 	{"directory sync", "app/internal/importer/dirsync/", true, duplicateWarning, (*accessPool).syncAccount},
 	{"user invite", "webfront/admin/internal/invite/plan.go projections/chat/guests.go", false, `"user":"sip:known`,
 		func(p *accessPool, _, mail string) string {

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"
 	"parley/internal/views/eventindex"
@@ -90,7 +91,7 @@ func TestFollowersCatchAWrongIndex(t *testing.T) {
 	for i := range x.nodes {
 		x.commitIndex(i)
 	}
-	verify := func(n *Node) (admin.VerifyResult, error) {
+	verify := func(n *Node) (adminapi.VerifyResult, error) {
 		return admin.Verify(t.Context(), n.log, n.log.Head().Offset, 0, 0, nil)
 	}
 	for i, n := range x.nodes {

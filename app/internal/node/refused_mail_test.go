@@ -17,6 +17,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 // A refused mail keeps its texts and files until its release, and nothing else: neither another room of its delivery,
@@ -49,7 +50,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		var upload browser.Upload
 		url := fmt.Sprintf("%s%s/files/%s?name=a.txt&size=%d", alice.url, path, field, len(content))
 		c.send(alice, "POST", url, content, &upload)
-		files := []browser.File{*upload.File}
+		files := []view.File{*upload.File}
 		alice.ask("POST", path+"/posts", browser.Post{Key: field, Text: c.mark(field), Files: files})
 	}
 	delivered := func() {

@@ -19,6 +19,7 @@ import (
 	"parley/search"
 	"parley/sipfront/xccos"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 	"parley/webfront/ops"
 )
 
@@ -46,7 +47,7 @@ func TestSearchAtBothDoors(t *testing.T) {
 	day := "/rooms/" + string(rooms["Day"])
 	var up browser.Upload
 	c.send(alice, "POST", alice.url+day+"/files/k?name=a.txt&size=1", "x", &up)
-	alice.ask("POST", day+"/posts", browser.Post{Key: "1", Text: "plan b", Files: []browser.File{*up.File}})
+	alice.ask("POST", day+"/posts", browser.Post{Key: "1", Text: "plan b", Files: []view.File{*up.File}})
 	c.do(bob, &chat.Post{Room: rooms["Day"], Text: "b plan"})
 	c.do(bob, &chat.Post{Room: rooms["Night Shift"], Text: "plan отчёт"})
 	api("POST", "/users", `{"user":"u4711@contoso.test","display_name":"Sofia Rossi"}`, nil)

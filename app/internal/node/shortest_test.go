@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
+	"parley/webfront/browser/view"
 )
 
 // Under a shortest retention no request takes a young text or file out of the node, while the eraser takes an old text.
@@ -50,13 +51,13 @@ func TestCanariesAreKept(t *testing.T) {
 	rooms["Desk"] = desk.ID
 	alice.enter("Desk")
 	room := "/rooms/" + string(desk.ID)
-	upload := func(field string) browser.File {
+	upload := func(field string) view.File {
 		var up browser.Upload
 		c.send(alice, "POST", fmt.Sprintf("%s%s/files/%s?name=a.txt&size=%d", alice.url, room, field, len(c.mark(field))), c.mark(field), &up)
 		return *up.File
 	}
 	upload("unposted")
-	alice.ask("POST", room+"/posts", browser.Post{Key: "1", Text: c.mark("hidden"), Files: []browser.File{upload("file")}})
+	alice.ask("POST", room+"/posts", browser.Post{Key: "1", Text: c.mark("hidden"), Files: []view.File{upload("file")}})
 	alice.ask("POST", room+"/posts", browser.Post{Key: "2", Text: c.mark("text")})
 	old := func(id uint64, field string, days int) chat.ImportedMessage {
 		return chat.ImportedMessage{ID: id, Author: "sip:bob@contoso.test", PostedAt: event.Time(time.Now().AddDate(0, 0, -days).UnixNano()), Text: c.mark(field)}

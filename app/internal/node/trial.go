@@ -10,7 +10,7 @@ import (
 	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
+	"parley/webfront/admin/core"
 )
 
 // A trial copy is fenced in four places: its configuration has no outside services, the runner starts no job that is
@@ -49,7 +49,7 @@ func (n *Node) confirmTrial() error {
 }
 
 // refuseOutsideWrites takes the operations that write outside from the admin API of a trial copy.
-func refuseOutsideWrites(o *admin.Options) {
+func refuseOutsideWrites(o *core.Options) {
 	o.BackUp = func(context.Context, event.Principal, bool) (adminapi.BackupResult, error) {
 		return adminapi.BackupResult{}, errTrial
 	}

@@ -4,8 +4,8 @@
 // The directory for version 0.1.0 comes from node n1 in a sandbox with three nodes. The users alice and bob have posted
 // in the rooms Lobby and Operations. Operations is under a legal hold, two messages of Lobby were removed and replaced,
 // and the feed lyncxml has written files. Then n2 and n3 left the pool, so n1 alone is a majority. UnpackAll has
-// one of everything for each release, as store.sh wrote it. testdata also has the exported names of a release, for
-// `make lint`, and the adapter that its manual shows. Never change the data of a release: each one adds its own.
+// one of everything for each release, as store.sh wrote it. Never change the data of a release: each one adds its
+// own.
 package released
 
 import (

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
 	"parley/internal/views/reviews"
@@ -23,7 +24,6 @@ import (
 	"parley/projections"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/admin"
 )
 
 // Domain of the pool.
@@ -37,12 +37,12 @@ type Pool struct {
 	// OnApplied is called after each commit, with the states before and after it; nil: nobody is told.
 	OnApplied func(run []event.Envelope, before, after *chat.State)
 	// Nodes are what Members returns.
-	Nodes []admin.Member
+	Nodes []adminapi.Member
 	// Change answers changes of membership; nil: they succeed.
 	Change func(action string, id event.NodeID) error
 
-	FeedList       []admin.FeedStatus
-	ProjectionList []admin.ProjectionStatus
+	FeedList       []adminapi.FeedStatus
+	ProjectionList []adminapi.ProjectionStatus
 
 	Traces *traces.Finder    // for admin.Options
 	Index  *auditindex.Index // for admin.Options; its blocks are small
@@ -63,12 +63,12 @@ type Pool struct {
 }
 
 // Digest implements admin.Pool.
-func (p *Pool) Digest(_ context.Context, at event.Offset) (admin.Digest, error) {
+func (p *Pool) Digest(_ context.Context, at event.Offset) (adminapi.Digest, error) {
 	s := p.State()
 	if s.Offset() != at {
-		return admin.Digest{}, fmt.Errorf("it is at %d", s.Offset())
+		return adminapi.Digest{}, fmt.Errorf("it is at %d", s.Offset())
 	}
-	return admin.Digest{Node: "n1", Offset: at, Chain: s.Chain().String(), State: fmt.Sprintf("%x", s.Hash())}, nil
+	return adminapi.Digest{Node: "n1", Offset: at, Chain: s.Chain().String(), State: fmt.Sprintf("%x", s.Hash())}, nil
 }
 
 // New returns a formed pool whose node n1 has started. Its log is in dir, or in memory if dir is empty.
@@ -99,7 +99,7 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 		}
 	})
 	p := &Pool{Log: l, state: chat.NewState(), now: 1_700_000_000_000_000_000,
-		Nodes: []admin.Member{{ID: "n1", Addr: "127.0.0.1:1", State: admin.StateLeader}}}
+		Nodes: []adminapi.Member{{ID: "n1", Addr: "127.0.0.1:1", State: adminapi.StateLeader}}}
 	views, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20})
 	if err != nil {
 		t.Fatal(err)
@@ -300,13 +300,13 @@ func (p *Pool) History(ctx context.Context, room event.RoomID, first, last uint6
 func (p *Pool) Await(context.Context, event.Offset) error { return nil }
 
 // Node returns the status of n1.
-func (p *Pool) Node() admin.NodeStatus {
+func (p *Pool) Node() adminapi.NodeStatus {
 	head := p.Log.Head().Offset
-	return admin.NodeStatus{Node: "n1", State: admin.StateLeader, Applied: head, Committed: head, Version: "test"}
+	return adminapi.NodeStatus{Node: "n1", State: adminapi.StateLeader, Applied: head, Committed: head, Version: "test"}
 }
 
 // Members returns Nodes.
-func (p *Pool) Members() []admin.Member { return p.Nodes }
+func (p *Pool) Members() []adminapi.Member { return p.Nodes }
 
 func (p *Pool) change(action string, id event.NodeID) error {
 	if p.Change == nil {
@@ -357,7 +357,7 @@ func (p *Pool) Restart() (func(), error) {
 }
 
 // Feeds returns FeedList.
-func (p *Pool) Feeds() []admin.FeedStatus { return p.FeedList }
+func (p *Pool) Feeds() []adminapi.FeedStatus { return p.FeedList }
 
 // Projections returns ProjectionList.
-func (p *Pool) Projections() []admin.ProjectionStatus { return p.ProjectionList }
+func (p *Pool) Projections() []adminapi.ProjectionStatus { return p.ProjectionList }

@@ -12,6 +12,7 @@ import (
 
 	"parley/app/internal/ops/tab"
 	"parley/webfront/browser"
+	"parley/webfront/browser/pagestream"
 )
 
 // web is the chat page in a browser.
@@ -43,7 +44,7 @@ func (t *web) signIn(ctx context.Context, at Node, heard func(message), lost fun
 
 func (t *web) join(rooms []int, had func(int) uint64) (unread []int, err error) {
 	heard := t.heard // of this connection
-	state, err := t.Listen(each(rooms, RoomID), func(told *browser.Told) {
+	state, err := t.Listen(each(rooms, RoomID), func(told *pagestream.Told) {
 		heard(message{roomOf(string(told.Room)), told.Message.ID, told.Message.Text})
 	}, t.lost)
 	if err != nil {

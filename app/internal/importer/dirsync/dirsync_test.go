@@ -11,7 +11,7 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // world is a small directory in which much collides. Units, groups and people are numbers.
@@ -150,7 +150,7 @@ func check(t testing.TB, seed uint64) {
 	s, ids := chat.NewState(), 0
 	newID := func() string { ids++; return id(9, ids) }
 	do := func(c chat.Command) {
-		if _, err := transfer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, s.At()+1, newID); err != nil {
+		if _, err := importer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, s.At()+1, newID); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
@@ -240,7 +240,7 @@ func (o office) newID() string { return id(9, int(o.s.Offset())) }
 
 func (o office) do(c chat.Command) {
 	o.t.Helper()
-	if _, err := transfer.Try(o.s, chat.Origin{By: "admin:root", Trusted: true}, c, o.s.At()+1, o.newID); err != nil {
+	if _, err := importer.Try(o.s, chat.Origin{By: "admin:root", Trusted: true}, c, o.s.At()+1, o.newID); err != nil {
 		o.t.Fatal(err)
 	}
 }
@@ -340,7 +340,7 @@ func FuzzEntries(f *testing.F) {
 		newID := func() string { ids++; return id(9, ids) }
 		for _, c := range []chat.Command{&chat.FormPool{Domain: "test", PoolURI: "sip:parley@test"},
 			&chat.SetDirectory{Directory: "corp", Info: event.DirectoryInfo{URL: "u", BindDN: "b", Base: "DC=test"}, Secret: event.Secret{Sealed: []byte{1}}}} {
-			if _, err := transfer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, 1, newID); err != nil {
+			if _, err := importer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, 1, newID); err != nil {
 				t.Fatal(err)
 			}
 		}

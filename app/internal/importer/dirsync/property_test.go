@@ -13,7 +13,7 @@ import (
 	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // source is a generated directory: a world, odd entries, and times of change.
@@ -191,7 +191,7 @@ func (x *trial) newID() string {
 func (x *trial) do(c chat.Command) {
 	x.Helper()
 	root := chat.Origin{By: "admin:root", Trusted: true}
-	if _, err := transfer.Try(x.state, root, c, x.state.At()+1, x.newID); err != nil {
+	if _, err := importer.Try(x.state, root, c, x.state.At()+1, x.newID); err != nil {
 		x.Fatal(err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // limits bound the weight of a command, in memberships: the leader decides nothing else meanwhile.
@@ -322,7 +322,7 @@ func (c *comparison) flush() {
 		c.Report.Changed += 1 + len(b.rows) // directory_synced, and an event for each group
 		return
 	}
-	n, err := transfer.Try(c.after, trialOrigin, step, c.Now, c.NewID)
+	n, err := importer.Try(c.after, trialOrigin, step, c.Now, c.NewID)
 	if f, ok := errors.AsType[*chat.Refusal](err); ok && len(f.Rows) > 0 {
 		err = chat.Refuse(f.Code, "the pool cannot take %s: %s", b.about[f.Rows[0].Line-1], f.Rows[0].Text)
 	}

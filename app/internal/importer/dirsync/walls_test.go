@@ -8,7 +8,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 // Groups g0 and g1 are the sides, with six people each. g0 has a room.
@@ -46,7 +46,7 @@ func TestRunsAtAWall(t *testing.T) {
 			s, ids := chat.NewState(), 0
 			newID := func() string { ids++; return id(9, ids) }
 			do := func(c chat.Command) {
-				if _, err := transfer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, s.At()+1, newID); err != nil {
+				if _, err := importer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, s.At()+1, newID); err != nil {
 					t.Fatal(err)
 				}
 			}

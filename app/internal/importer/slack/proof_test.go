@@ -25,7 +25,7 @@ import (
 	projected "parley/projections/files"
 	"parley/webfront/admin/admintest"
 	webfiles "parley/webfront/files"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 const slackDay = `[
@@ -96,10 +96,10 @@ func replaceText(old, new string) func(any) bool {
 }
 
 // withFiles returns a pool that stores files, except those with some extensions.
-func withFiles(t *testing.T, blocked ...string) transfer.Target {
+func withFiles(t *testing.T, blocked ...string) importer.Target {
 	p := admintest.New(t, "")
 	admin := chat.Origin{By: "admin:boss", Node: "n1", Trusted: true}
-	return transfer.Target{
+	return importer.Target{
 		State: p.State, Scratch: p.Scratch, Origin: admin, History: p.History, Timeline: p.Timeline,
 		Now: p.Now, NewID: p.NewID, Files: fileService(t, p, blocked),
 		Submit: func(ctx context.Context, _ string, c chat.Command) (chat.Outcome, error) {
@@ -131,8 +131,8 @@ func fileService(t *testing.T, p *admintest.Pool, blocked []string) *webfiles.Se
 	})
 }
 
-func importInto(t *testing.T, to transfer.Target, f io.ReadSeeker, dry bool) (exportformat.Result, error) {
-	return transfer.Import(t.Context(), f, to, dry, func(string, int) {})
+func importInto(t *testing.T, to importer.Target, f io.ReadSeeker, dry bool) (exportformat.Result, error) {
+	return importer.Import(t.Context(), f, to, dry, func(string, int) {})
 }
 
 // missing returns what the proof misses for no known reason.

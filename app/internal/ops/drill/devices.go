@@ -11,7 +11,7 @@ import (
 	"parley/app/internal/ops/tab"
 	"parley/log/event"
 	"parley/sipfront/siptest"
-	"parley/webfront/browser"
+	"parley/webfront/browser/pagestream"
 )
 
 // device is what a client of the crowd chats with.
@@ -99,7 +99,7 @@ func (w *window) connect() error {
 	hearing := new(atomic.Bool)
 	hearing.Store(true)
 	w.hearing = hearing
-	_, err := w.tab.Listen([]event.RoomID{w.crowd.roomID}, func(*browser.Told) {}, func() { hearing.Store(false) })
+	_, err := w.tab.Listen([]event.RoomID{w.crowd.roomID}, func(*pagestream.Told) {}, func() { hearing.Store(false) })
 	return err
 }
 

@@ -15,7 +15,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/sipfront/siptest"
-	"parley/webfront/browser"
+	"parley/webfront/browser/pagestream"
 )
 
 // Host says where a node is for clients. An address is empty if the node has no such port.
@@ -175,7 +175,7 @@ func (r *run) visitAsBrowser(addr, user, text string) error {
 	}
 	heard, hear := context.WithTimeout(r.ctx, 3*visitWithin) // for the stream, the post and the message
 	defer hear()
-	_, err := t.Listen([]event.RoomID{r.crowd.roomID}, func(told *browser.Told) {
+	_, err := t.Listen([]event.RoomID{r.crowd.roomID}, func(told *pagestream.Told) {
 		if told.Message.Text == text {
 			hear()
 		}

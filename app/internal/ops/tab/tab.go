@@ -16,6 +16,8 @@ import (
 
 	"parley/log/event"
 	"parley/webfront/browser"
+	"parley/webfront/browser/pagestream"
+	"parley/webfront/browser/view"
 )
 
 // Tab has one connection with HTTP/2, for the stream of events and the requests. Its sign-in outlives connections. One goroutine
@@ -52,7 +54,7 @@ func (t *Tab) SignIn(ctx context.Context, addr string) (err error) {
 		}
 		t.cookies = nil
 	}
-	var me browser.Me
+	var me view.Me
 	credentials := browser.Credentials{Address: t.Address, Password: t.Password}
 	if err := t.Ask(http.MethodPost, "/session", credentials, &me); err != nil {
 		return err
@@ -61,7 +63,7 @@ func (t *Tab) SignIn(ctx context.Context, addr string) (err error) {
 }
 
 // acceptNotice lets the account of a drill chat in a pool that has a notice of monitoring.
-func (t *Tab) acceptNotice(me *browser.Me) error {
+func (t *Tab) acceptNotice(me *view.Me) error {
 	if !me.MustAcceptNotice {
 		return nil
 	}
@@ -155,7 +157,7 @@ func (t *Tab) Observe(addresses []string) error {
 
 // Listen enters rooms and returns the state with which their stream begins. Another goroutine then calls heard with each message,
 // and lost when the stream has ended.
-func (t *Tab) Listen(rooms []event.RoomID, heard func(*browser.Told), lost func()) (*browser.Told, error) {
+func (t *Tab) Listen(rooms []event.RoomID, heard func(*pagestream.Told), lost func()) (*pagestream.Told, error) {
 	query := url.Values{"tab": {name}}
 	for _, id := range rooms {
 		query.Add("room", string(id))
@@ -180,14 +182,14 @@ func (t *Tab) Listen(rooms []event.RoomID, heard func(*browser.Told), lost func(
 }
 
 // next returns the next event of a type. It does not decode the others, which would cost as much time as the node needs for them.
-func next(stream *bufio.Reader, kind string) (*browser.Told, error) {
+func next(stream *bufio.Reader, kind string) (*pagestream.Told, error) {
 	for begins := []byte(`data: {"type":"` + kind + `"`); ; {
 		line, err := stream.ReadBytes('\n')
 		if err != nil {
 			return nil, err
 		}
 		if bytes.HasPrefix(line, begins) {
-			told := new(browser.Told)
+			told := new(pagestream.Told)
 			return told, json.Unmarshal(line[len("data: "):], told)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/tickets"
 )
 

@@ -15,7 +15,7 @@ import (
 	"parley/internal/text/plain"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // Route returns the route that invites.

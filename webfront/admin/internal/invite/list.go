@@ -8,7 +8,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 var statusFilter = core.Param{Name: "status", Doc: "only invitations with this status",

@@ -11,7 +11,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 var cullingParams = []core.Param{

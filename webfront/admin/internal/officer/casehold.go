@@ -8,7 +8,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 var caseOfHold = core.Param{Name: "hold", Doc: "export what this legal hold covers, in the place of people and " +

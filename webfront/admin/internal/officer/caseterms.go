@@ -13,7 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // caseTerms implements adminapi.CaseTerms with the matcher of the compliance search.

@@ -14,7 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // maxPolicyBody lets the longest list of terms come as a table in UTF-16 and base64.

@@ -17,7 +17,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	uploaded "parley/projections/files"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/files"
 	"parley/webfront/internal/desk"
 	"parley/webfront/internal/download"

@@ -14,7 +14,7 @@ import (
 	"parley/internal/export/handover"
 	"parley/internal/front/answer"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/download"
 )
 

@@ -15,7 +15,7 @@ import (
 	"parley/internal/storage/locked"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) retireFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.FeedRetire) error {

@@ -20,7 +20,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 func (a *API) feedRoutes() []core.Route {

@@ -17,9 +17,9 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 	"parley/webfront/internal/custodians"
-	"parley/webfront/transfer"
+	"parley/webfront/transfer/importer"
 )
 
 func (a *API) holdRoutes() []core.Route {
@@ -227,7 +227,7 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 			out.Offset = max(out.Offset, res.Offset)
 			done, cmds = done+1, cmds[1:]
 		case done > 0:
-			err = transfer.Stopped("purge", done, done+len(cmds), "parts", err)
+			err = importer.Stopped("purge", done, done+len(cmds), "parts", err)
 		}
 		if err != nil {
 			return err

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/internal/export/handover"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // API has the handlers of this package.

@@ -17,7 +17,7 @@ import (
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // Limits of the warnings about terms. Proxies refuse answers with more than a few kilobytes of headers.

@@ -15,7 +15,7 @@ import (
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // Limits of the examples in the trial of a content policy.

@@ -9,7 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // wallProver is a Prover that can prove walls.

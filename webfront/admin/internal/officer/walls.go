@@ -11,7 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/core"
 )
 
 // trialSize is the default length of the lists of a trial.

@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/mentions"
-	"parley/webfront/browser/internal/view"
+	"parley/webfront/browser/view"
 )
 
 // perRoom is how many messages of one room a step looks at.

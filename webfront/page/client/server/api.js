@@ -4,7 +4,7 @@ import { reason } from "./reasons.js";
 import { say } from "../languages/words.js";
 
 /**
- * Objects of webfront/browser/internal/view, written by make update.
+ * Objects of webfront/browser/view, written by make update.
  * @typedef {{address: string, name: string, picture?: number, bot?: boolean, guest?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
  *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, sections?: Section[], collapsed?: string[],
