@@ -72,7 +72,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: parley
-          image: "example.invalid/parley:0.7.0"
+          image: "example.invalid/parley:0.8.0"
           args: [serve]
           env:
             - name: INDEX

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -33,7 +34,7 @@ type Marks struct {
 
 // Scene plays events in a new world that an adapter of conversations must handle.
 func Scene() (*World, Marks) {
-	w := NewWorld()
+	w := NewWorldIn(oldlog.Format02)
 	var m Marks
 	trusted := func(c chat.Command) { w.Must(chat.Request{Origin: chat.Origin{By: admin, Trusted: true}, Command: c}) }
 	node := func(n event.NodeID, i event.Incarnation) {
@@ -43,7 +44,7 @@ func Scene() (*World, Marks) {
 		nd, _ := w.State().Node(n)
 		w.Must(chat.Request{Origin: chat.Origin{By: p, Endpoint: end, Node: n, Incarnation: nd.Incarnation}, Command: c})
 	}
-	trusted(&chat.FormPool{Domain: Domain, PoolURI: "sip:parley@" + Domain, Before03: true})
+	trusted(&chat.FormPool{Domain: Domain, PoolURI: "sip:parley@" + Domain})
 	node("n1", 1)
 	node("n2", 1)
 	trusted(&chat.CreateUser{User: Alice, Info: event.UserInfo{DisplayName: "Alice Adams", Email: "alice@contoso.test", Enabled: true}})

@@ -9,10 +9,13 @@ import (
 	"parley/compliance"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/projectionstest"
 )
 
 // World is a pool in memory with the real rules: one log, one leader, and any number of nodes. It commits at once.
 type World struct {
+	format string // in which the pool is formed
+
 	mu     sync.Mutex
 	state  *chat.State // owned here
 	seen   *chat.State // read by everybody
@@ -26,10 +29,13 @@ type World struct {
 }
 
 // NewWorld returns a pool without events, led by n1. Its first event is at 2026-01-02 03:04:05.678901234 UTC.
-func NewWorld() *World {
+func NewWorld() *World { return NewWorldIn(event.NewestFormat) }
+
+// NewWorldIn is NewWorld for a pool that is formed in an earlier format: see projectionstest.DecideIn.
+func NewWorldIn(format string) *World {
 	s := chat.NewState()
 	return &World{state: s, seen: s.Clone(), moved: make(chan struct{}), now: 1767323045678901234, leader: "n1",
-		frozen: map[event.NodeID]*chat.State{}}
+		format: format, frozen: map[event.NodeID]*chat.State{}}
 }
 
 var _ compliance.Source = (*World)(nil)
@@ -39,7 +45,7 @@ func (w *World) Do(r chat.Request) (chat.Outcome, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.now += 1e9
-	d, err := chat.Decide(w.state, r, chat.Env{At: w.now, NewID: func() string {
+	d, err := projectionstest.DecideIn(w.format, w.state, r, chat.Env{At: w.now, NewID: func() string {
 		w.ids++
 		return fmt.Sprintf("00000000-0000-4000-8000-%012d", w.ids)
 	}})

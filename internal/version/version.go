@@ -5,7 +5,7 @@ import "runtime/debug"
 
 // Number is the version of the server, semver. Nodes write it into the log when they start. The Makefile sets it to what git
 // says.
-var Number = "0.7.0"
+var Number = "0.8.0-dev"
 
 // Build is what `parley version` prints.
 type Build struct {

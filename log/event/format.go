@@ -6,26 +6,28 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// Format03 is the format of the stored data of version 0.3, in the form of the tag since. A pool uses it only when all its
-// nodes can: from its first event, or from FormatRaised.
-const Format03 = "v0.3"
+// The formats of the stored data, in the form of the tag since. Each has the number of the release that introduced it.
+// A pool uses a format from its first event, or from FormatRaised. Pools of 0.1 and 0.2 name no format. The files of
+// feeds, eDiscovery exports and proofs keep Format03.
+const (
+	Format03 = "v0.3"
+	Format04 = "v0.4"
+	Format05 = "v0.5"
+	Format06 = "v0.6"
+	Format07 = "v0.7"
+	Format08 = "v0.8"
+)
 
-// Format04 is the format of version 0.4. A pool that began with an earlier format uses it only after an operator has
-// finished the upgrade; until then its nodes can go back to 0.3. The files of feeds, cases and proofs keep Format03.
-const Format04 = "v0.4"
-
-// Format05 is the format of version 0.5. Until an operator has finished the upgrade to it, a pool keeps its earlier
-// format, and its nodes can go back.
-const Format05 = "v0.5"
-
-// Format06 is the format of version 0.6. A pool reaches it in the same way as Format05.
-const Format06 = "v0.6"
-
-// Format07 is the format of version 0.7. A pool reaches it in the same way as Format05.
-const Format07 = "v0.7"
+// This version reads all formats, and decides commands in two.
+const (
+	// NewestFormat is the format of new pools. Others use it once an operator has finished their upgrade.
+	NewestFormat = Format08
+	// PreviousFormat is the format of a rolling upgrade, in which nodes can go back to the previous release.
+	PreviousFormat = Format07
+)
 
 // Supported reports whether this version can read a format.
-func Supported(format string) bool { return semver.Compare(format, Format07) <= 0 }
+func Supported(format string) bool { return semver.Compare(format, NewestFormat) <= 0 }
 
 // OldestRelease returns the oldest release that may open data with this event, such as v0.4. It is empty for most
 // events. Format 0.3 alone requires nothing, because releases 0.2 and 0.3 cannot be refused separately.

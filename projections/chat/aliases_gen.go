@@ -513,7 +513,7 @@ const MaxRotations = pool.MaxRotations
 // bytes
 const MaxTemplate = pool.MaxTemplate
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.7.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.8.
 func NewestFormat() string {
 	return pool.NewestFormat()
 }
@@ -529,8 +529,8 @@ type PauseFeed = pool.PauseFeed
 // PlacePool sets the site of the pool, in lower case; empty for none.
 type PlacePool = pool.PlacePool
 
-// RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
-// Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need
+// RaiseFormat brings an outdated pool to event.PreviousFormat, if each of its members last ran this release. Otherwise
+// it changes nothing. The state does not know the members, so the command has them. The newest format needs
 // FinishUpgrade.
 type RaiseFormat = pool.RaiseFormat
 
@@ -539,9 +539,7 @@ type ReceiptFeed = pool.ReceiptFeed
 
 // RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
-// The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
-// is raised only if the command has that field already: `parley pool recover` sets both, after it has told the
-// operator.
+// The event gets an id floor and a timeline. The oldest formats have neither, so an outdated pool is raised with it.
 type RecordRecovery = pool.RecordRecovery
 
 // RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
@@ -1349,11 +1347,11 @@ func (s *State) CheckFirstFactor(in *SignedIn) error {
 	return s.state.CheckFirstFactor(in)
 }
 
-// CheckFormat refuses an event that is newer than the pool's format or than one of its nodes, which would stop at the
-// event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and event.Since
-// says what is new.
+// CheckFormat refuses an event that is newer than the pool's format, because a node of the previous release would stop
+// at the event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and
+// event.Since says what is new.
 //
-// A front calls it before a command with a new field or value, because a leader of an earlier release would ignore
+// A front calls it before a command with a new field or value, because a leader of the previous release would ignore
 // that part of the command.
 func (s *State) CheckFormat(e event.Event) error {
 	return s.state.CheckFormat(e)
@@ -1855,10 +1853,22 @@ func (s *State) MayOpenNotes(user event.Principal) bool {
 	return s.state.MayOpenNotes(user)
 }
 
-// MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version
-// that it had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
-func (s *State) MayRaiseFormat(members []event.NodeID) bool {
-	return s.state.MayRaiseFormat(members)
+// OlderMembers returns the members, and the other nodes that run, that did not last start with this release. A member
+// that is down counts with the version that it had, because it may come back with it. A member that has not started
+// yet counts too, because nobody knows its version.
+func (s *State) OlderMembers(members []event.NodeID) []event.NodeID {
+	return s.state.OlderMembers(members)
+}
+
+// Outdated reports whether the pool's format is older than event.PreviousFormat. This version folds such a log, but
+// decides only what brings the pool to that format.
+func (s *State) Outdated() bool {
+	return s.state.Outdated()
+}
+
+// SaltsEvents reports whether new events are salted. Those of a pool of 0.1 or 0.2 are not.
+func (s *State) SaltsEvents() bool {
+	return s.state.SaltsEvents()
 }
 
 // MayRename refuses a change of an address in a pool that cannot record it yet.
@@ -2279,7 +2289,7 @@ func (s *State) Users() iter.Seq[User] {
 	return s.state.Users()
 }
 
-// Uses reports whether the pool writes a format, such as event.Format03. Until then it writes only what 0.2 did.
+// Uses reports whether the pool writes a format, such as event.Format08, or a later one.
 func (s *State) Uses(format string) bool {
 	return s.state.Uses(format)
 }

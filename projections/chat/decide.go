@@ -38,8 +38,7 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 			len(out.Events), event.MaxBatchEvents)
 	}
 	if err == nil {
-		// The nodes that a recovery gives up still count as running, but their versions no longer matter.
-		if _, recovery := r.Command.(*RecordRecovery); !recovery {
+		if _, raisesFormat := r.Command.(*RecordRecovery); !raisesFormat {
 			err = checkKnownFormat(&s.state, out.Events)
 		}
 		if err != nil {
@@ -74,6 +73,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	}
 	if r.Command == nil {
 		return Decision{}, Refuse(CodeUnsupported, "internal error: the request has no command")
+	}
+	if s.Outdated() && !upgradesPool(r.Command) {
+		return Decision{}, RefuseOutdated(s.Format())
 	}
 	if err := r.entitled(); err != nil {
 		return Decision{}, err
@@ -132,22 +134,18 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	return accounts.Decider(d).WithReason(out)
 }
 
-// hideCommandIDs prepares the events of a decision for a log of format 0.3.
+// hideCommandIDs gives the events of a decision their stored command id, and has them salted if the log can have that.
 func hideCommandIDs(s *state.State, o *Origin, events []event.Draft) {
-	id, salted := rules.StoredID(s, o), s.Uses(event.Format03)
+	id, salted := rules.StoredID(s, o), s.SaltsEvents() || !s.Head.Formed
 	for i := range events {
-		e := &events[i]
-		if formed, ok := e.Event.(*event.PoolFormed); ok { // the state does not know its format yet
-			salted = formed.Format != ""
-		}
-		e.Salted, e.Command = salted, id
+		events[i].Salted, events[i].Command = salted, id
 	}
 }
 
 // decideInTime is decide after the crossings whose time is over have ended, so that none is used a moment too long. The pool ends
 // them, not the caller.
 func decideInTime(s *state.State, r Request, env Env) (Decision, error) {
-	if !s.CrossingsDue(env.At) {
+	if s.Outdated() || !s.CrossingsDue(env.At) {
 		return decide(s, r, env)
 	}
 	origin := Origin{By: event.Principal(s.Head.PoolURI), Node: r.Node}.AsPool()
@@ -190,7 +188,7 @@ func stillProven(s *state.State, r *Request) error {
 
 // checkKnownFormat refuses the events of a decision if CheckFormat refuses one of them.
 func checkKnownFormat(s *state.State, events []event.Draft) error {
-	if s.Uses(state.NewestFormat) {
+	if s.Uses(event.NewestFormat) {
 		return nil
 	}
 	for i := range events {

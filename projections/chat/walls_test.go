@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/state"
 )
 
 // wallCommand reads commands about walls, nil for others.
@@ -44,7 +43,7 @@ func (x *transcript) wallCommand(w *words) Command {
 func BenchmarkWalls(b *testing.B) {
 	l := benchLimits()
 	plain, cases := l.build(b), l.cases()
-	plain.state.Head.Format = state.NewestFormat
+	plain.state.Head.Format = event.NewestFormat
 	timed := func(s *State, c Command) time.Duration {
 		start := time.Now()
 		d, err := Decide(s, Request{Origin: admin, Command: c}, Env{At: s.At() + 1, NewID: func() string { return limitsID(7, int(s.Offset())) }})

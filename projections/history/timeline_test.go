@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -241,7 +242,7 @@ func TestImportedCorrections(t *testing.T) {
 }
 
 func TestOlderMessagesBeforeFormat03(t *testing.T) {
-	d := newDesk(t, admintest.NewBefore03(t, ""))
+	d := newDesk(t, admintest.NewIn(t, "", oldlog.Format02))
 	d.load(old(4, 4, "4"), old(2000, 1, "1"))
 	got := d.load(old(4, 4, "4"), old(2001, 2, "2"))
 	if want := []history.Fate{history.Present, history.Added}; !slices.Equal(got, want) {

@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -165,7 +166,7 @@ func TestHoldWithConversations(t *testing.T) {
 
 // The state has no parties of conversations from before format 0.4, and the log has those who left before it.
 func TestHoldWithConversationsFromBeforeTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
 	members := []event.NodeID{"n1"}
 	f.pool.Must(t, node, &chat.RaiseFormat{Members: members})

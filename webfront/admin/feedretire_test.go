@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/storage/locked"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -35,7 +36,7 @@ func withDelivery(t *testing.T, p *admintest.Pool, mayRetire func() error) (f *f
 }
 
 func TestRetirementWaitsForTheUpgrade(t *testing.T) {
-	p := admintest.NewBefore03(t, "")
+	p := admintest.NewIn(t, "", oldlog.Format02)
 	p.RaiseFormat(t, event.Format05)
 	f, body := withDelivery(t, p, nil)
 	if w := f.do("POST", retirePath, body); !strings.Contains(w.Body.String(), "pool upgrade finish") {

@@ -7,13 +7,14 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
 )
 
 func TestGrantsToGroupsAndUnits(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format06)
 	want[objects.Unit](f, 201, "POST", "/units", `{"name":"Paris"}`)
 	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe","unit":"OU=Paris"}`)

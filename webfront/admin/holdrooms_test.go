@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -75,7 +76,7 @@ func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
 	if !strings.Contains(warning, "check the spelling") {
 		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)
 	}
-	old := fixtureOf(t, admintest.NewBefore03(t, ""))
+	old := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	old.town()
 	if w := old.do("PUT", "/holds/h", `{"user_uri":["carol"],"with_rooms":true}`); w.Code < 400 {
 		t.Errorf("before the upgrade is finished: %d %s", w.Code, w.Body)

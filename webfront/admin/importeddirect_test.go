@@ -7,6 +7,7 @@ import (
 
 	"parley/internal/admin/objects"
 	"parley/internal/past/recipients"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -71,7 +72,7 @@ func TestImportedDirectMessagesAreConversations(t *testing.T) {
 
 // A hold that was set before the import, or by an earlier release, gets the conversations that the state lacks.
 func TestExistingHoldGetsImportedDirectMessages(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
 	f.pool.RaiseFormat(t, event.Format04)
 	f.town()
@@ -132,7 +133,7 @@ func (f *fixture) expectReadWarns(wanted bool, path, text string) {
 
 func TestWarningOfDirectMessagesOfEarlierImports(t *testing.T) {
 	const warning = "before format 0.5"
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format04)
 	f.town()
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["leaver"],"with_conversations":true}`)
@@ -179,7 +180,7 @@ func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
 }
 
 func TestExportInEarlierFormWarnsOfDirectMessagesOfEarlierImports(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format04)
 	f.town()
 	f.imported("Direct: alice, bob", []string{"bob"}, "alice") // only the log knows that she took part

@@ -11,6 +11,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/base/mailerr"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/webfront/admin/admintest"
 )
@@ -37,7 +38,7 @@ func refusing(to string) error {
 
 func TestInviteReportsEachMail(t *testing.T) {
 	t.Parallel()
-	before07 := admintest.NewBefore03(t, "")
+	before07 := admintest.NewIn(t, "", oldlog.Format02)
 	before07.RaiseFormat(t, event.Format06)
 	for pool, listed := range map[*admintest.Pool]string{
 		admintest.New(t, ""): "ann sent|full queued|gone failed the mail was refused: 550 no such user",

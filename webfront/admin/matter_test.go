@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -112,7 +113,7 @@ func TestBadTermsAndMarksAreRefused(t *testing.T) {
 
 func TestTermsAndMarksWaitForTheUpgrade(t *testing.T) {
 	t.Parallel()
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
 	f.pool.Must(t, node, &chat.RaiseFormat{Members: members})
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{}`)

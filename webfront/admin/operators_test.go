@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -147,7 +148,7 @@ func TestRecordsOfSearchesAgreeWithTheirHits(t *testing.T) {
 }
 
 func TestOperatorsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.town()
 	p := f.place("Desk", true)
 	p.say("alice", "the mer\u200bger")

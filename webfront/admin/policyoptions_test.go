@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -97,7 +98,7 @@ func TestWarningsThatFilesAreNotRead(t *testing.T) {
 }
 
 func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format05)
 	f.setContentPolicy(`{"action":"flag","terms":["a"],"operators":false,"files":false,"unreadable":"allow"}`)
 	for _, body := range []string{`{"operators":true}`, `{"exact_case":true}`, `{"files":true}`} {

@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -452,7 +453,7 @@ func TestHoldDuringRemoval(t *testing.T) {
 
 // A pool that writes the format of 0.2 removes messages, and says that the words stay.
 func TestRemovalBefore03(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.town()
 	p := f.place("Desk", true)
 	p.correct(p.say("alice", "secret"), "public")
@@ -496,7 +497,7 @@ func TestMessageShowsAllTexts(t *testing.T) {
 
 // The words of a search mean what they mean to users. Those of a filter find more.
 func TestSearchedWordsMeanThemselves(t *testing.T) {
-	for _, f := range []*fixture{newFixture(t), fixtureOf(t, admintest.NewBefore03(t, ""))} {
+	for _, f := range []*fixture{newFixture(t), fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))} {
 		f.town()
 		p := f.place("Desk", true)
 		for _, text := range []string{"I like C++", "nice code", "c++ next year :-)", "the year after next", "go by e-mail", "good mail", "umount отчёт"} {

@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -256,7 +257,7 @@ func TestReadsAreRecorded(t *testing.T) {
 
 // What a role or a legal hold forbids is recorded, once an hour. A wrong name or a question is not.
 func TestRefusalsAreRecorded(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	room := f.talk()
 	token := f.issue("ann", "auditor")
 	want[objects.Hold](f, 200, "PUT", "/holds/case", `{"rooms":["Lobby"]}`)

@@ -9,6 +9,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -124,7 +125,7 @@ func TestRemovalErasesEverySearchThatFoundTheMessage(t *testing.T) {
 }
 
 func TestNearAndPatternsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format06)
 	f.town()
 	f.write(f.openRoom("Hall"), "alice", "a gift in cash")

@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/ldapconn"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -81,7 +82,7 @@ func TestDirectoryServersAndFilter(t *testing.T) {
 
 // Release 0.3 would ignore the filter, and give everybody an account.
 func TestNewDirectorySettingsWaitForTheUpgrade(t *testing.T) {
-	f := withDirectories(t, admintest.NewBefore03(t, ""))
+	f := withDirectories(t, admintest.NewIn(t, "", oldlog.Format02))
 	for _, body := range []string{settings("ldaps://dc1 ldaps://dc2", ""), settings("ldaps://dc1", "(mail=*)")} {
 		if w := f.do("PUT", "/directories/corp", body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)

@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -25,7 +26,7 @@ type upgrading struct {
 
 func newUpgrading(t *testing.T) *upgrading {
 	u := new(upgrading)
-	u.fixture = fixtureOf(t, admintest.NewBefore03(t, ""), func(o *core.Options) {
+	u.fixture = fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02), func(o *core.Options) {
 		o.Examine = func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding { return nil }
 		o.Remote = func(_ context.Context, _ adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {
 			if u.n2 == "" {

@@ -7,6 +7,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/oidcmock"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -172,7 +173,7 @@ func TestFirstSingleSignOnDoesNotUndoAMove(t *testing.T) {
 }
 
 func TestGroupsClaimWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format05)
 	h := newSSOHouse(t, pool, withGroupsClaim)
 	alice, _ := h.signOn("7", "alice", "groups", "a")

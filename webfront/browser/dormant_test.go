@@ -14,6 +14,7 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oidcmock"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -94,7 +95,7 @@ func TestRenewalsHonourRetryAfter(t *testing.T) {
 }
 
 func TestSignInBecomesDormantOnlyAfterTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format05)
 	h := newSSOHouse(t, pool)
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.KeepsTokens = true })

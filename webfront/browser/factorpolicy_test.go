@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -131,7 +132,7 @@ func TestEnrolmentLinkDoesNothingElse(t *testing.T) {
 }
 
 func TestFirstFactorNeedsNoLinkBeforeTheUpgradeIsFinished(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format05)
 	h := newSSOHouse(t, pool)
 	alice, _ := h.signOn("7", "alice")

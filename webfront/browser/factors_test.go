@@ -23,6 +23,7 @@ import (
 	"parley/internal/front/access/logins"
 	"parley/internal/front/answer"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -524,7 +525,7 @@ func TestHoldingLessNeedsFreshSignIn(t *testing.T) {
 
 // During an upgrade, a user is told whom to wait for, and nothing about nodes or commands.
 func TestEnrolmentWaitsForTheUpgrade(t *testing.T) {
-	h := houseOf(t, admintest.NewBefore03(t, ""))
+	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	h.Must(t, chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
 	var problem answer.Problem
 	h.tab(t).signIn("alice").ask("POST", "/me/factors/begin", map[string]string{"type": "totp"}, &problem, 501)

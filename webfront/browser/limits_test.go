@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -45,7 +46,7 @@ func TestStreamsAreLimited(t *testing.T) {
 
 // A key means one request. What was posted in the format of 0.2 is still known after the change.
 func TestKeys(t *testing.T) {
-	h := houseOf(t, admintest.NewBefore03(t, ""))
+	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	b := h.bot(t, "bob", "secret bob", "Lobby")
 	send := func(method, path, body, header string, want int) string {
 		t.Helper()

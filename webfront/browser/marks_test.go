@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -13,7 +14,7 @@ import (
 // A leader of version 0.2 counts all settings of a user together. A user at that limit signs in and reads on, at the cost of
 // the marks of removed rooms, and then of the oldest.
 func TestAtTheLimitOfVersion02(t *testing.T) {
-	p := admintest.NewBefore03(t, "")
+	p := admintest.NewIn(t, "", oldlog.Format02)
 	p.BeforeSubmit = func(r chat.Request) error {
 		if c, ok := r.Command.(*chat.PublishSetting); ok && len(slices.Collect(p.State().Settings(r.By))) >= chat.MaxSettings {
 			if _, replaces := p.State().Setting(r.By, c.Setting.Category, c.Setting.Instance); !replaces {

@@ -10,6 +10,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oidcmock"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -102,7 +103,7 @@ func TestClaimThatNeverCameChangesNothing(t *testing.T) {
 }
 
 func TestMissingClaimWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format06)
 	h := newSSOHouse(t, pool, withGroupsClaim)
 	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "a", ClaimValue: "a"}})

@@ -9,6 +9,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -109,7 +110,7 @@ func TestAdministratorWritesTheNotice(t *testing.T) {
 }
 
 func TestNoticeWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format06)
 	_, err := pool.Submit(t.Context(), chat.Request{Origin: root, Command: &chatcmd.SetMonitoringNotice{Text: "a"}})
 	if err == nil || !strings.Contains(err.Error(), "pool upgrade finish") {

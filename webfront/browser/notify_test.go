@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -301,7 +302,7 @@ func TestPush(t *testing.T) {
 // A subscription in the form of release 0.3 gets pushes before and after the step to format 0.4.
 func TestPushAcrossTheUpgrade(t *testing.T) {
 	service := newPushService(t)
-	h := houseOf(t, admintest.NewBefore03(t, ""), func(c *Config) {
+	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02), func(c *Config) {
 		c.Push = &Push{Services: []string{service.URL}, Contact: "chat@contoso.test",
 			Leads: func() bool { return true },
 			Seeds: func() ([][]byte, error) { return [][]byte{[]byte("seed")}, nil }}

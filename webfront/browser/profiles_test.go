@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -236,7 +237,7 @@ func TestBarrierHidesProfilesAndNames(t *testing.T) {
 }
 
 func TestBeforeFormat05(t *testing.T) {
-	old := admintest.NewBefore03(t, "")
+	old := admintest.NewIn(t, "", oldlog.Format02)
 	old.RaiseFormat(t, event.Format04)
 	h := houseOf(t, old)
 	alice, lobby := h.tab(t).signIn("alice"), h.rooms["Lobby"]

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -184,7 +185,7 @@ func TestAnswerThatIsOvertaken(t *testing.T) {
 
 // A cookie is valid that version 0.2 has stored, also for a user with as many other settings as there can be.
 func TestSignInOfVersion02(t *testing.T) {
-	h := houseOf(t, admintest.NewBefore03(t, ""))
+	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	o := chat.Origin{By: aliceURI, Node: "n1"}
 	old, room := signin.Ticket{User: aliceURI, Token: "OLD"}, h.rooms["Lobby"]
 	account, _ := h.State().User(aliceURI)

@@ -13,6 +13,7 @@ import (
 
 	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/oidcmock"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -309,7 +310,7 @@ func TestSignInsOutlastAFailureForALimitedTime(t *testing.T) {
 }
 
 func TestSignInWithoutRenewalLastsADay(t *testing.T) {
-	before05 := admintest.NewBefore03(t, "")
+	before05 := admintest.NewIn(t, "", oldlog.Format02)
 	before05.RaiseFormat(t, event.Format04)
 	for _, pool := range []*admintest.Pool{admintest.New(t, ""), before05} {
 		h := newSSOHouse(t, pool)

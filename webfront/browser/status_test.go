@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -38,7 +39,7 @@ func TestStatusEnds(t *testing.T) {
 }
 
 func TestEndOfStatusWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format05)
 	_, err := endOfStatus(pool.State(), "2001-01-01T00:00:00Z", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 	if err == nil || chat.AsRefusal(err).Code != chat.CodeUnsupported {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -259,7 +260,7 @@ func TestFailedRoomHidesNoRecordedMatches(t *testing.T) {
 }
 
 func TestOpenTabLearnsOfTheFinishedUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format05)
 	bob := houseOf(t, pool).tab(t).signIn("bob")
 	bob.withTopicFeeds()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/front/presence"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
@@ -229,7 +230,7 @@ func TestReplyHidesNoUrgentNotification(t *testing.T) {
 }
 
 func TestImportantMessagesNotifyByDefaultAfterTheUpgrade(t *testing.T) {
-	pool := admintest.NewBefore03(t, "")
+	pool := admintest.NewIn(t, "", oldlog.Format02)
 	pool.RaiseFormat(t, event.Format06)
 	h := houseOf(t, pool)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -179,7 +180,7 @@ func TestWithoutTimeline(t *testing.T) {
 }
 
 func TestImportWaitsForFormat03(t *testing.T) {
-	p := admintest.NewBefore03(t, "")
+	p := admintest.NewIn(t, "", oldlog.Format02)
 	before := p.State().Offset()
 	_, err := importer.Import(t.Context(), piece(t, 1, 3), target(p), false, func(string, int) {})
 	if !errors.Is(err, chat.ErrUnsupported) || p.State().Offset() != before {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -209,7 +210,7 @@ func (f firm) importedMessages() (all []*event.MessageImported) {
 
 func TestOlderVersionsAreReported(t *testing.T) {
 	for format, isLinked := range map[string]bool{event.Format05: false, event.Format06: true} {
-		f := firm{admintest.NewBefore03(t, ""), t}
+		f := firm{admintest.NewIn(t, "", oldlog.Format02), t}
 		f.RaiseFormat(t, format)
 		f.load(editPeriod(t, 2, 3, 0))
 		if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -318,7 +319,7 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 
 // A pool that may still have nodes of release 0.6 refuses the file before it changes anything.
 func TestTightenedRulesWaitForTheFormat(t *testing.T) {
-	from, to := admintest.New(t, ""), admintest.NewBefore03(t, "")
+	from, to := admintest.New(t, ""), admintest.NewIn(t, "", oldlog.Format02)
 	town(t, from, 0)
 	tighten(t, from)
 	lines := export(t, from, exporter.Selection{})

@@ -45,7 +45,7 @@ var groups = map[set]set{
 
 // exceptions says what single packages may import beyond the rule of their group.
 var exceptions = map[set]set{
-	"log/logtest":                   "internal/testutil/...",
+	testOnly:                        "internal/testutil/...",
 	"raftnode/submit raftnode/sim":  upToState,                             // they join Raft and the rules
 	"internal/past/walls":           "compliance/proof internal/admin/...", // its reports are for administrators
 	"internal/storage/archivewatch": "projections/receipts",                // it compares files with receipts

@@ -28,7 +28,8 @@ const (
 	format05        = 4 // likewise for release 0.5
 	format06        = 5
 	format07        = 6
-	fileFormat      = format07
+	format08        = 7
+	fileFormat      = format08
 )
 
 // headerBytes is the size of the first line of a file, filled up with spaces. It is written last.
@@ -149,8 +150,10 @@ func (w *Writer) receiveEnd(item []byte) (e end, err error) {
 		w.h.Format = format05
 	case event.Format06:
 		w.h.Format = format06
-	default:
+	case event.Format07:
 		w.h.Format = format07
+	default:
+		w.h.Format = format08
 	}
 	return e, nil
 }

@@ -24,6 +24,7 @@ import (
 	"parley/projections"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/projections/projectionstest"
 )
 
 // Domain of the pool.
@@ -56,6 +57,8 @@ type Pool struct {
 	reviews  reviews.Queue
 	queued   *projections.Runner
 
+	formedIn string
+
 	mu    sync.Mutex
 	state *chat.State
 	now   event.Time
@@ -74,16 +77,11 @@ func (p *Pool) Digest(_ context.Context, at event.Offset) (adminapi.Digest, erro
 // New returns a formed pool whose node n1 has started. Its log is in dir, or in memory if dir is empty.
 func New(t testing.TB, dir string) *Pool {
 	t.Helper()
-	return form(t, dir, false)
+	return NewIn(t, dir, event.NewestFormat)
 }
 
-// NewBefore03 is New for a pool that still writes the format of version 0.2.
-func NewBefore03(t testing.TB, dir string) *Pool {
-	t.Helper()
-	return form(t, dir, true)
-}
-
-func form(t testing.TB, dir string, before03 bool) *Pool {
+// NewIn is New for a pool that was formed in an earlier format: see projectionstest.DecideIn.
+func NewIn(t testing.TB, dir, format string) *Pool {
 	t.Helper()
 	o := log.Options{}
 	if dir == "" {
@@ -98,7 +96,7 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 			t.Error(err)
 		}
 	})
-	p := &Pool{Log: l, state: chat.NewState(), now: 1_700_000_000_000_000_000,
+	p := &Pool{Log: l, formedIn: format, state: chat.NewState(), now: 1_700_000_000_000_000_000,
 		Nodes: []adminapi.Member{{ID: "n1", Addr: "127.0.0.1:1", State: adminapi.StateLeader}}}
 	views, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20})
 	if err != nil {
@@ -130,7 +128,7 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 		}
 	})
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
-	p.Must(t, node, &chat.FormPool{Domain: Domain, PoolURI: "sip:parley@" + Domain, Before03: before03})
+	p.Must(t, node, &chat.FormPool{Domain: Domain, PoolURI: "sip:parley@" + Domain})
 	p.Must(t, node, &chat.StartNode{Version: "test"})
 	return p
 }
@@ -171,7 +169,7 @@ func (p *Pool) commit(r chat.Request) (chat.Outcome, error) {
 	if !chat.IsQuery(r.Command) || r.By != event.NodePrincipal("n1") { // catching up before a read takes no time
 		p.now += 1e9
 	}
-	d, err := chat.Decide(p.state, r, chat.Env{At: p.now, NewID: p.newID})
+	d, err := projectionstest.DecideIn(p.formedIn, p.state, r, chat.Env{At: p.now, NewID: p.newID})
 	if err != nil && len(d.Events) > 0 { // they record the attempt
 		if _, err := p.record(d); err != nil {
 			return chat.Outcome{}, err

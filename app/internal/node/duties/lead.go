@@ -118,7 +118,7 @@ func (a *Agent) EndCrossings(ctx context.Context) (err error) {
 // needs. Later formats wait for `parley pool upgrade finish`.
 func (a *Agent) KeepFormat(ctx context.Context) error {
 	members, st := a.memberIDs(), a.State()
-	if st.MayRaiseFormat(members) {
+	if st.Outdated() {
 		if _, err := a.Submit(ctx, &chat.RaiseFormat{Members: members}); err != nil {
 			return err
 		}

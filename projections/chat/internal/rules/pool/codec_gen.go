@@ -47,7 +47,6 @@ func (m *FinishUpgrade) Code(c *wire.Coder) {
 func (m *FormPool) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Domain)
 	wire.Str(c, 2, &m.PoolURI)
-	c.Bool(3, &m.Before03)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -1,38 +1,28 @@
 package pool
 
 import (
-	"slices"
 	"strings"
-
-	"golang.org/x/mod/semver"
 
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
-	"parley/projections/chat/internal/state"
 )
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.7.
-func NewestFormat() string { return state.NewestFormat[1:] }
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.8.
+func NewestFormat() string { return event.NewestFormat[1:] }
 
-// RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
-// Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need
+// RaiseFormat brings an outdated pool to event.PreviousFormat, if each of its members last ran this release. Otherwise
+// it changes nothing. The state does not know the members, so the command has them. The newest format needs
 // FinishUpgrade.
 type RaiseFormat struct {
 	Members []event.NodeID `wire:"1"`
 }
 
 func (d Decider) RaiseFormat(c *RaiseFormat) (rules.Decision, error) {
-	if !d.State.MayRaiseFormat(c.Members) {
+	if !d.State.Outdated() || len(c.Members) == 0 || len(d.State.OlderMembers(c.Members)) > 0 {
 		return rules.Decision{}, nil
 	}
-	raised := &event.FormatRaised{Format: event.Format03}
-	unnumbered := func(id event.NodeID) bool { return !semver.IsValid("v" + d.State.NodeTable.Get(id).Version) }
-	if d.State.AllLastRan(c.Members, event.Format04) && !slices.ContainsFunc(c.Members, unnumbered) {
-		// The pool has skipped release 0.3. Release 0.2 must refuse its data, and 0.3 then does so too.
-		raised.Oldest = event.Format04
-	}
-	return d.One("", raised, rules.Result{})
+	return d.One("", &event.FormatRaised{Format: event.PreviousFormat}, rules.Result{})
 }
 
 // FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
@@ -44,7 +34,7 @@ type FinishUpgrade struct {
 
 func (d Decider) FinishUpgrade(c *FinishUpgrade) (rules.Decision, error) {
 	format := "v" + c.Format
-	if format != state.NewestFormat {
+	if format != event.NewestFormat {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeUnsupported,
 			"cannot finish the upgrade to format %q: the leader's version writes format %s; "+
 				"install one version on all nodes",

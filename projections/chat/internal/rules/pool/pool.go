@@ -16,8 +16,6 @@ import (
 // FormPool is the first command of a pool.
 type FormPool struct {
 	Domain, PoolURI string `wire:"1,2"`
-	// the pool writes the format of 0.2 until RaiseFormat, as one that was formed by that version
-	Before03 bool `wire:"3"`
 }
 
 // PlacePool sets the site of the pool, in lower case; empty for none.
@@ -39,12 +37,10 @@ type RemoveEndpoint struct {
 
 // RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
-// The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
-// is raised only if the command has that field already: `parley pool recover` sets both, after it has told the
-// operator.
+// The event gets an id floor and a timeline. The oldest formats have neither, so an outdated pool is raised with it.
 type RecordRecovery struct {
 	Recovery event.PoolRecovered
-	// ExtendsLoss records only that the lost nodes of an earlier recovery went on after it. It needs format 0.7.
+	// ExtendsLoss records only that the lost nodes of an earlier recovery went on after it.
 	ExtendsLoss bool
 	// Pauses, with ExtendsLoss, pauses automatic deletion, because those nodes may have placed a legal hold.
 	Pauses bool
@@ -78,10 +74,7 @@ func (d Decider) FormPool(c *FormPool) (rules.Decision, error) {
 	if !state.IsUser(event.Principal(c.PoolURI)) || !strings.HasPrefix(c.PoolURI, "sip:") {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot form the pool %s: its address is %q; use sip:NAME@%s", c.Domain, c.PoolURI, c.Domain)
 	}
-	formed := &event.PoolFormed{Domain: c.Domain, PoolURI: c.PoolURI}
-	if !c.Before03 {
-		formed.Format = state.NewestFormat
-	}
+	formed := &event.PoolFormed{Domain: c.Domain, PoolURI: c.PoolURI, Format: event.NewestFormat}
 	return d.One("", formed, rules.Result{})
 }
 
@@ -144,27 +137,20 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	recovered := c.Recovery
 	recovered.Reason = oneLine(recovered.Reason, rules.MaxDescriptionBytes) // nobody can post until this is recorded
 
-	var format string // that the event needs
-	if d.State.Uses(event.Format04) || recovered.IDFloor != 0 || recovered.Timeline != 0 {
-		format = event.Format04
-		recovered.IDFloor = d.recoveryIDFloor(recovered.IDFloor)
-	}
-	if d.State.Uses(event.Format05) || recovered.Timeline != 0 {
-		format = event.Format05
-		recovered.Timeline = d.nextTimeline(recovered.Timeline)
-	}
+	recovered.IDFloor = d.recoveryIDFloor(recovered.IDFloor)
+	recovered.Timeline = d.nextTimeline(recovered.Timeline)
 	events := []event.Draft{d.Draft("", &recovered)}
-	if format != "" && !d.State.Uses(format) {
-		events = append(events, d.Draft("", &event.FormatRaised{Format: format}))
+	if d.State.Outdated() {
+		events = append(events, d.Draft("", &event.FormatRaised{Format: event.PreviousFormat}))
 	}
 	return rules.Decision{Events: events}, nil
 }
 
 // extendLoss repeats the present timeline, because verifiers take it from the last event of this kind.
 func (d Decider) extendLoss(c *RecordRecovery) (rules.Decision, error) {
-	if !d.State.Uses(event.Format07) || len(c.Recovery.Lost) == 0 {
+	if d.State.Outdated() || len(c.Recovery.Lost) == 0 {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid,
-			"cannot record the later events of left-out nodes: that needs their names, and format 0.7")
+			"cannot record the later events of left-out nodes: that needs their names, and a pool that is upgraded")
 	}
 	reason := oneLine(c.Recovery.Reason, rules.MaxDescriptionBytes)
 	loss := &event.PoolRecovered{Lost: c.Recovery.Lost, After: c.Recovery.After, Reason: reason,
