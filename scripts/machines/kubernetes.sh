@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs every command of docs/operate/kubernetes.md. One pool is installed and tested. A second pool begins with the
-# manifest of the previous release, is upgraded, and loses volumes, while a bot posts.
+# Runs every command of docs/operate/kubernetes.md. One pool is installed and tested. A second pool is too old for a
+# rolling upgrade. A third pool begins with the previous release, is upgraded, and loses volumes, while a bot posts.
 #
 #   scripts/machines/kubernetes.sh TOOLS DIST
 #
 # cluster.sh describes TOOLS. DIST/new has parley, its image and its chart. DIST/old has the previous release's parley,
-# image and manifest.
+# image and manifest, and DIST/outdated has those of the release before it.
 source "$(dirname "$0")/cluster.sh"
 dist=$2
 guide=$project/docs/operate/kubernetes.md
@@ -179,22 +179,40 @@ install_and_test_a_pool() {
   kubectl get pvc data-parley-{1,2,3} >/dev/null # the data stays
 }
 
-install_the_previous_release() {
+# install_release old|outdated NAMESPACE installs an earlier release with its own manifest.
+install_release() {
   local commands
-  say "install the previous release"
-  begin_pool chat
+  say "install the $1 release"
+  begin_pool "$2"
   commands=$(block sh Install | grep -v '^helm')
-  PATH=$dist/old:$PATH eval "$commands"
-  for_one_machine "$dist/old/kubernetes.yaml" | kubectl apply -f -
+  PATH=$dist/$1:$PATH eval "$commands"
+  sed "s|image: .*|image: localhost/parley:$1|; s|topologyKey: .*|topologyKey: none|
+    s|requests: {cpu: .*|requests: {cpu: 100m, memory: 256Mi}|" "$dist/$1/kubernetes.yaml" | kubectl apply -f -
   publish parley
-  eventually all_ready
-  follow Install 2
-  create_room_and_users
+  PATH=$dist/$1:$PATH eventually all_ready
+  PATH=$dist/$1:$PATH follow Install 2
+  PATH=$dist/$1:$PATH create_room_and_users
 }
 
-for_one_machine() {
-  sed 's|image: .*|image: localhost/parley:previous|; s|topologyKey: .*|topologyKey: none|
-    s|requests: {cpu: .*|requests: {cpu: 100m, memory: 256Mi}|' "$1"
+pod_ids() {
+  kubectl get pods --output jsonpath='{.items[*].metadata.uid} {.items[*].metadata.deletionTimestamp}'
+}
+
+upgrade_an_outdated_pool() {
+  local pods
+  say "replace all pods at once"
+  start_posting outdated
+  follow Upgrade
+  pods=$(pod_ids)
+  refuses 'a rolling upgrade to .* needs format' follow "Replace the pods"
+  [ "$(pod_ids)" = "$pods" ]
+  follow "Replace all pods at once"
+  eventually all_ready
+  parley pool upgrade finish --force
+  stop_posting
+  has_each_post_once parley message get Lobby --json
+  helm uninstall parley
+  eventually prints 'No resources' kubectl get pods
 }
 
 upgrade() {
@@ -300,11 +318,14 @@ recover_with_all_pods() {
   stop_posting
 }
 
-load_image "$dist"/old/*.image.tar localhost/parley:previous
+load_image "$dist"/old/*.image.tar localhost/parley:old
+load_image "$dist"/outdated/*.image.tar localhost/parley:outdated
 load_image "$dist"/new/*.image.tar \
   "registry.example.com/parley:$(helm show chart "$CHART" | sed -n 's/^appVersion: //p')"
 install_and_test_a_pool
-install_the_previous_release
+install_release outdated second
+upgrade_an_outdated_pool
+install_release old chat
 upgrade
 add_and_remove_a_node
 lose_one_volume

@@ -61,6 +61,7 @@ func (u *upgrading) toDo(header ...string) string {
 
 func TestFinishUpgrade(t *testing.T) {
 	u := newUpgrading(t)
+	u.startN2("0.8.0")
 	refusedFor := func(obstacle string) {
 		t.Helper()
 		for _, path := range []string{"/upgrade/finish", "/upgrade/finish?what_if=true"} {
@@ -72,26 +73,24 @@ func TestFinishUpgrade(t *testing.T) {
 			t.Errorf("the console says %s; want %q", got, obstacle)
 		}
 	}
-	u.startN2("0.3.0")
-	refusedFor("n2 runs version 0.3.0")
-	u.startN2("0.4.0")
-	refusedFor("n2 runs version 0.4.0")
 	u.startN2("0.7.0")
+	refusedFor("n2 runs version 0.7.0")
+	u.startN2("0.8.0")
 	u.n2 = "" // the log does not know that yet
 	refusedFor("n2 is down")
-	u.n2 = "0.7.0"
+	u.n2 = "0.8.0"
 
 	operator, auditor := as(u.issue("otto", "operator")), as(u.issue("ann", "auditor"))
 	u.refused(403, chat.CodeForbidden, "POST", "/upgrade/finish", "", auditor...)
 	if got := want[adminapi.WhatIf](u.fixture, 200, "POST", "/upgrade/finish?what_if=true", ""); len(got.Events) != 1 {
 		t.Errorf("what if: %+v", got)
 	}
-	if got := u.toDo(); !strings.Contains(got, "back to release 0.3") || !strings.Contains(got, "pool upgrade finish") {
+	if got := u.toDo(); !strings.Contains(got, "back to release 0.7") || !strings.Contains(got, "pool upgrade finish") {
 		t.Errorf("the console does not remind: %s", got)
 	}
 
 	got := want[adminapi.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "", operator...)
-	if !got.Finished || got.Format != "0.7" || got.OldestRelease != "0.7" || u.last().By != "admin:otto" {
+	if !got.Finished || got.Format != "0.8" || got.OldestRelease != "0.8" || u.last().By != "admin:otto" {
 		t.Errorf("%+v after %+v", got, u.last())
 	}
 	u.n2 = ""
@@ -99,22 +98,6 @@ func TestFinishUpgrade(t *testing.T) {
 	want[adminapi.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "")
 	if u.head() != head || u.toDo() != "[]" {
 		t.Errorf("a second run has written %d events; to do: %s", u.head()-head, u.toDo())
-	}
-}
-
-// A pool that went from 0.2 to this version can go back to 0.4, which knows of the skipped release, but not to 0.3.
-func TestUpgradeThatSkips03(t *testing.T) {
-	u := newUpgrading(t)
-	n1 := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
-	u.pool.Must(t, n1, &chat.StartNode{Version: "0.7.0"})
-	u.startN2("0.2.0")
-	if got := u.status(); got.Format != "0.2" || got.OldestRelease != "0.2" {
-		t.Errorf("with a node of 0.2: %+v", got)
-	}
-	u.startN2("0.7.0")
-	got := u.status()
-	if got.Format != "0.3" || got.Finished || !strings.Contains(got.Summary(), "go back to release 0.4") {
-		t.Errorf("%+v: %s", got, got.Summary())
 	}
 }
 
@@ -143,7 +126,7 @@ func TestWidenedAccess(t *testing.T) {
 	u.pool.Must(t, boss, &chat.RevokeToken{Token: issue("revoked", 0)})
 	u.pool.Advance(2 * time.Hour)
 
-	u.startN2("0.7.0")
+	u.startN2("0.8.0")
 	changeRoles("late", "add")
 	changeRoles("confirmed", "remove")
 	changeRoles("confirmed", "add")

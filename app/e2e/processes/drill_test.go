@@ -173,22 +173,30 @@ func (p *drillPool) parley(args ...string) string {
 
 // start starts a node and waits until it is ready.
 func (p *drillPool) start(name string) {
+	if !p.run(name) {
+		tail, _ := os.ReadFile(filepath.Join(p.dir, name+".err")) // run has reported a missing file
+		p.t.Errorf("%s ended before it was ready:\n%s", name, tail[max(0, len(tail)-2000):])
+	}
+}
+
+// run starts a node, and waits until it is ready or has ended.
+func (p *drillPool) run(name string) (isReady bool) {
 	cmd := exec.Command(p.program, "serve", "--config", filepath.Join(p.dir, name, "parley.yaml"), "--json")
 	logFile, err := os.OpenFile(filepath.Join(p.dir, name+".err"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		p.t.Error(err)
-		return
+		return false
 	}
 	defer logFile.Close()
 	cmd.Stderr = logFile
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		p.t.Error(err)
-		return
+		return false
 	}
 	if err := cmd.Start(); err != nil {
 		p.t.Error(err)
-		return
+		return false
 	}
 	p.mu.Lock()
 	p.procs[name] = cmd
@@ -201,7 +209,7 @@ func (p *drillPool) start(name string) {
 		}
 		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
 			p.t.Errorf("%s: ready line: %v: %s", name, err, lines.Text())
-			return
+			return false
 		}
 		if l.SIP != "" {
 			p.mu.Lock()
@@ -209,11 +217,10 @@ func (p *drillPool) start(name string) {
 			p.mu.Unlock()
 		}
 		if l.Ready {
-			return
+			return true
 		}
 	}
-	tail, _ := os.ReadFile(logFile.Name())
-	p.t.Errorf("%s ended before it was ready:\n%s", name, tail[max(0, len(tail)-2000):])
+	return false
 }
 
 // kill ends a node like a power failure, as far as the operating system allows it.

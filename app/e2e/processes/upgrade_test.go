@@ -2,7 +2,6 @@ package processes
 
 import (
 	"context"
-	"flag"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -12,91 +11,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"parley/internal/testutil/auditlog"
 )
-
-var upgradeFrom = flag.String("upgrade.from", "", "directory with the program parley of each release; make upgrade builds them")
-
-// TestUpgrade replaces the program of a pool of release 0.1 or 0.2 node by node while clients post. One node goes back
-// to the old program on the way.
-func TestUpgrade(t *testing.T) {
-	if *upgradeFrom == "" {
-		t.Skip("needs the programs of the releases: make upgrade")
-	}
-	for _, commit := range []string{release01, release02} {
-		t.Run(commit, func(t *testing.T) { upgrade(t, filepath.Join(*upgradeFrom, commit)) })
-	}
-}
-
-func upgrade(t *testing.T, old string) {
-	p := startPoolOf(t, old, 3)
-	clients := p.startPosting(6)
-	restart := func(node, program string) {
-		p.stop(node)
-		p.program = program
-		p.start(node)
-		p.program = "parley"
-		clients.goOn()
-	}
-	at := func(args ...string) string { return p.parley(append(args, "--dir", p.dir)...) }
-	audited := func(node, kind string) auditlog.Query[string] {
-		return auditlog.Lines(t, func() string { return at("log", "dump", "--kind", kind, "--server", node) })
-	}
-	raised := func(node string) bool { return len(audited(node, "format_raised").Now()) > 0 }
-	at("admin", "set", "dave@contoso.test", "--roles-add", "administrator")
-
-	clients.goOn()
-	restart("n1", "parley")
-	restart("n1", old)
-	restart("n1", "parley")
-	restart("n2", "parley")
-	if p.leader() != "n1" {
-		at("pool", "transfer", "n1")
-	}
-	at("room", "set", "Lobby", "--description", "an old node reads this")
-	clients.goOn()
-	backup := filepath.Join(t.TempDir(), "backup")
-	at("backup", "create", backup, "--server", "n1")
-	contains(t, p.succeeds("parley", "pool", "canary", backup, "--server", "n1"), "dave@contoso.test has the role")
-	refusal := p.fails("parley", "category", "set", "General", "--keep-at-least", "7", "--server", "n3")
-	contains(t, refusal, "older version")
-	if filepath.Base(old) == release02 {
-		contains(t, p.succeeds("parley", "pool", "restart", "--what-if"), "n3 is the last node with release 0.2")
-	}
-
-	// The old node is down for so long that the pool gives up its sessions, and can still come back.
-	lost := audited("n1", "node_lost")
-	before := len(lost.Now())
-	p.kill("n3")
-	lost.Await(before + 1)
-	clients.goOn()
-	restart("n3", old)
-	if got := at("room", "get", "Lobby", "--server", "n3"); raised("n1") || !strings.Contains(got, "an old node reads this") {
-		t.Fatalf("the pool has left the old node behind:\n%s", got)
-	}
-
-	restart("n3", "parley")
-	audited("n3", "format_raised").Await(1)
-	restart("n1", "parley")
-	contains(t, p.fails("parley", "doctor"), "dave@contoso.test has the role")
-	contains(t, at("pool", "upgrade", "status"), "the pool writes format 0.3")
-	at("backup", "create", backup)
-	saysNewerVersion(t, []string{release02, release03}, "backup", "verify", backup)
-	p.kill("n3")
-	p.nodeRefuses([]string{release01, release02, release03}, filepath.Base(old), "n3") // already before the last step
-	restart("n3", filepath.Join(*upgradeFrom, release04))
-	restart("n3", "parley")
-
-	at("pool", "upgrade", "finish")
-	clients.goOn()
-	clients.endWithEachPostOnce()
-	out := filepath.Join(t.TempDir(), "case")
-	at("case", "export", "--room", "Lobby", "--out", out)
-	proven(t, filepath.Join(p.dir, "pool.vkey"), out)
-	at("backup", "create", backup)
-	p.refusedByOlderFormats(filepath.Base(old), backup)
-}
 
 // posting are clients that post all the time.
 type posting struct {
@@ -199,7 +114,7 @@ func (p *drillPool) nodeRefuses(releases []string, madeBy, node string) {
 // backup that began before the upgrade, and about a pool that is restored from this backup.
 func (p *drillPool) refusedByOlderFormats(madeBy, backup string) {
 	p.t.Helper()
-	withBackups := []string{release02, release03, release04, release05, release06}
+	withBackups := []string{release02, release03, release04, release05, release06, release07}
 	saysNewerVersion(p.t, withBackups, "backup", "verify", backup)
 	saysNewerVersion(p.t, withBackups, "backup", "create", backup, "--dir", p.dir)
 	for _, node := range p.nodes {

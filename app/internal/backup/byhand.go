@@ -19,7 +19,6 @@ import (
 	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // dirMode is the permissions of a new directory: a backup has all messages.
@@ -37,20 +36,15 @@ func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creatin
 	o.MayPrune = func() error { return poolMayPrune(ctx, c) }
 	ask := func(query url.Values) (run adminapi.BackupRun, err error) {
 		err = c.Do(ctx, apiclient.Get(query, "backup", "last"), &run)
-		if errors.Is(err, chat.ErrNotFound) { // a node before 0.4 knows no destinations
-			err = nil
-		}
 		return run, err
 	}
 	last, err := ask(nil)
 	if err != nil {
 		return Created{}, err
 	}
-	if last.Pool.ID != "" { // earlier nodes do not know the question
-		o.Continues = func(end Mark) error {
-			_, err := ask(url.Values{"after": {end.String()}})
-			return asErrHistory(err)
-		}
+	o.Continues = func(end Mark) error {
+		_, err := ask(url.Values{"after": {end.String()}})
+		return asErrHistory(err)
 	}
 	out, err := s.createMarked(ctx, o, last.Pool, func(_ context.Context, place string) (adminapi.BackupRun, error) {
 		return ask(url.Values{"to": {place}})

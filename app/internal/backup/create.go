@@ -28,7 +28,7 @@ type Creating struct {
 	Lock *Lock  // nil: not encrypted
 	Keys []byte // the pool's signing keys, which open its passwords; they are stored only if there is a Lock
 	// Copy writes the entries after a mark, in the form of the function Copy, and then the contents of the files that were shared after
-	// the event shared, in the form of CopyShared. Nodes of earlier versions write no contents.
+	// the event shared, in the form of CopyShared.
 	Copy func(after Mark, shared event.Offset, w io.Writer) error
 	// Continues returns ErrHistory if the pool's log does not have the end of a file. Such a file is never removed.
 	// It may be nil.

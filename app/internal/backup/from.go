@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -12,7 +11,6 @@ import (
 	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // SignedWith returns the key that signs checkpoints according to the log of a stopped node, "" if the pool has its first one.
@@ -53,23 +51,12 @@ func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event
 			q.Set("anchor", anchor)
 		}
 	}
-	get := func() error {
-		return c.Stream(ctx, apiclient.Get(q, "backup"), func(line []byte) error {
-			b, err := adminapi.PieceOf(line)
-			if err != nil {
-				return fmt.Errorf("read the answer: %w", err)
-			}
-			_, err = w.Write(b)
-			return err
-		})
-	}
-	err := get()
-	// A node of an earlier version does not know these parameters, and has sent nothing.
-	for _, newer := range []string{"anchor", "to", "files"} {
-		if errors.Is(err, chat.ErrInvalid) && q.Has(newer) {
-			q.Del(newer)
-			err = get()
+	return c.Stream(ctx, apiclient.Get(q, "backup"), func(line []byte) error {
+		b, err := adminapi.PieceOf(line)
+		if err != nil {
+			return fmt.Errorf("read the answer: %w", err)
 		}
-	}
-	return err
+		_, err = w.Write(b)
+		return err
+	})
 }

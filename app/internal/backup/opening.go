@@ -12,7 +12,6 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/compliance/proof"
 	"parley/log/event"
-	"parley/projections/chat"
 	"parley/raftnode"
 )
 
@@ -50,8 +49,8 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: whyPaused})
 		}
 	}
-	if newest := "v" + chat.NewestFormat(); !r.State.Uses(newest) {
-		events = append(events, &event.FormatRaised{Format: newest})
+	if !r.State.Uses(event.NewestFormat) {
+		events = append(events, &event.FormatRaised{Format: event.NewestFormat})
 	}
 	if leap := r.State.LeapSinceBackup(at); leap != nil {
 		events = append(events, leap)
@@ -59,7 +58,7 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 	b := event.Batch{Base: r.Event + 1, At: logTime, Prev: r.chain, Salts: rand.Reader}
 	for _, e := range events {
 		first := members[0].ID
-		meta := event.Meta{By: event.NodePrincipal(first), Node: first, Salted: r.State.Uses(event.Format03)}
+		meta := event.Meta{By: event.NodePrincipal(first), Node: first, Salted: r.State.SaltsEvents()}
 		b.Events = append(b.Events, event.Draft{Meta: meta, Event: e})
 	}
 	for i := range b.Events {

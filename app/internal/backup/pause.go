@@ -10,7 +10,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/storage/destination"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 var errPaused = errors.New("automatic deletion is paused until `parley pool resume`")
@@ -19,8 +18,6 @@ var errPaused = errors.New("automatic deletion is paused until `parley pool resu
 func poolMayPrune(ctx context.Context, c *apiclient.Client) error {
 	var status adminapi.DeletionStatus
 	switch err := c.Do(ctx, apiclient.Get(nil, "deletion"), &status); {
-	case errors.Is(err, chat.ErrNotFound): // a node before 0.5 has no pauses
-		return nil
 	case err != nil:
 		return fmt.Errorf("the pool did not say whether automatic deletion is paused: %w", err)
 	case len(status.Pauses) > 0:

@@ -13,7 +13,7 @@ func (o *options) addAgeFlags(fs *flag.FlagSet) {
 	fs.IntVar(&o.age.Days, "days", 20, "age: working days of its history")
 	fs.IntVar(&o.age.Imported, "imported", 200_000, "age: messages that are imported before a restart")
 	fs.StringVar(&o.age.Program, "parley", "", "age: the `PROGRAM` to measure; default: parley beside this one")
-	fs.StringVar(&o.age.Earlier, "earlier", "", "age: the `PROGRAM` parley of release 0.4 or later, as the baseline")
+	fs.StringVar(&o.age.Earlier, "earlier", "", "age: the `PROGRAM` parley of the previous release, as the baseline")
 	fs.Func("tasks", "age: only these `TASKS`, of "+strings.Join(age.TaskNames(), ","), func(list string) error {
 		o.age.Tasks = append(o.age.Tasks, strings.Split(list, ",")...)
 		return nil

@@ -75,7 +75,7 @@ func TestAge(t *testing.T) {
 	}
 	for _, name := range []string{"full backup: time", "disk for a person and year: backup"} {
 		if f := figures[name]; f.Value <= 0 || !strings.Contains(f.Against, "earlier release") {
-			t.Errorf("the task restore lacks %q of release 0.6, or its baseline: %+v", name, f)
+			t.Errorf("the task restore lacks %q of the earlier release, or its baseline: %+v", name, f)
 		}
 	}
 	if kept, err := os.ReadDir(store); len(kept) != 6 || err != nil {

@@ -48,6 +48,9 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 		}
 		t.Backup, t.Key = args[0], key
 		c, n := a.Pool(), adminapi.NodeStatus{}
+		if err := refuseOutdatedPool(cmd.Context(), c); err != nil {
+			return shell.Failed("pool canary", err)
+		}
 		if err := c.Do(cmd.Context(), apiclient.Get(nil, "node"), &n); err != nil {
 			return shell.Failed("pool canary", err)
 		}

@@ -131,7 +131,7 @@ func (a *app) sayRisks(after string, endsWayBack bool) {
 	}
 	a.Say("New messages will get ids that no missing message had.")
 	if endsWayBack {
-		a.Say("That needs format 0.5, so the recovery finishes the upgrade to it: earlier releases will not start.")
+		a.Say("The recovery raises the format to %s: earlier releases will not start.", event.PreviousFormat[1:])
 	}
 }
 

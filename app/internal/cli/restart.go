@@ -24,7 +24,10 @@ func (a *app) poolRestartCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c := a.Pool()
 		r := rolling.Restart{Client: c, Within: within, Say: a.sayStep}
-		all, err := rolling.Status(cmd.Context(), c)
+		if err := refuseOutdatedPool(cmd.Context(), c); err != nil {
+			return fmt.Errorf("pool restart: nothing was restarted: %w", shell.Explain(err))
+		}
+		all, err := c.Status(cmd.Context())
 		if err != nil {
 			return shell.Failed("pool restart", err)
 		}
@@ -32,10 +35,9 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("pool restart: nothing was restarted: %w", err)
 		}
-		if err := r.Check(cmd.Context(), all, order); err != nil {
+		if err := r.Check(cmd.Context(), order); err != nil {
 			return fmt.Errorf("pool restart: nothing was restarted: %w", shell.Explain(err))
 		}
-		a.announceAutomaticStep(all, order)
 		if whatIf {
 			for _, id := range order {
 				r.Say(id, "would restart")

@@ -1,8 +1,8 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -30,6 +30,9 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var u adminapi.Upgrade
 			c := a.Pool()
+			if err := refuseOutdatedPool(cmd.Context(), c); err != nil {
+				return shell.Failed("pool upgrade status", err)
+			}
 			if err := c.Do(cmd.Context(), apiclient.Get(nil, "upgrade"), &u); err != nil {
 				return shell.Failed("pool upgrade status", err)
 			}
@@ -71,7 +74,7 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	c := a.Pool()
 	var u adminapi.Upgrade
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err != nil {
-		return nameOlderNodes(ctx, c, err)
+		return err
 	}
 	if obstacles := obstaclesUnknownToNode(ctx, c, u); len(obstacles) > 0 {
 		return chat.RefuseUpgrade(obstacles)
@@ -87,14 +90,14 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	r.Unconfirmed = a.Unconfirmed("pool upgrade finish")
 	if !f.WhatIf {
 		if err := c.Do(ctx, r, &u); err != nil {
-			return nameOlderNodes(ctx, c, err)
+			return err
 		}
 		return a.showUpgrade(u)
 	}
 	var foreseen adminapi.WhatIf
 	switch err := c.Do(ctx, r, &foreseen); {
 	case err != nil:
-		return nameOlderNodes(ctx, c, err)
+		return err
 	case a.JSON:
 		return a.Emit(foreseen)
 	case len(foreseen.Events) == 0:
@@ -107,10 +110,10 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 }
 
 // obstaclesUnknownToNode returns what prevents the upgrade to this version, if that has begun and u is from a node of
-// an earlier release. Such a node takes its own format for the newest, and calls the upgrade finished.
+// the previous release. Such a node takes its own format for the newest, and calls the upgrade finished.
 func obstaclesUnknownToNode(ctx context.Context, c *apiclient.Client, u adminapi.Upgrade) []string {
-	newest := "v" + chat.NewestFormat()
-	if event.Knows(u.NewestFormat, newest) {
+	finishesPrevious := !event.Knows(u.Format, event.PreviousFormat) // the nodes of this version wait for that
+	if event.Knows(u.NewestFormat, event.NewestFormat) || finishesPrevious {
 		return nil
 	}
 	nodes, err := c.Status(ctx)
@@ -118,59 +121,37 @@ func obstaclesUnknownToNode(ctx context.Context, c *apiclient.Client, u adminapi
 		return []string{fmt.Sprintf("the answering node runs version %s, and the others are unknown (%v)",
 			u.NewestFormat, err)}
 	}
-	isUpgraded := func(n adminapi.NodeStatus) bool { return n.Version != "" && event.Knows(n.Version, newest) }
+	isUpgraded := func(n adminapi.NodeStatus) bool {
+		return n.Version != "" && event.Knows(n.Version, event.NewestFormat)
+	}
 	if !slices.ContainsFunc(nodes, isUpgraded) {
 		return nil
 	}
 	return adminapi.UpgradeObstacles(nodes)
 }
 
-// nameOlderNodes replaces the error of a node that is too old to know the request by the refusal that a new node gives.
-func nameOlderNodes(ctx context.Context, c *apiclient.Client, err error) error {
-	if !errors.Is(err, chat.ErrNotFound) {
+// refuseOutdatedPool refuses a pool whose format is too old for a rolling upgrade to this version.
+func refuseOutdatedPool(ctx context.Context, c *apiclient.Client) error {
+	var pool adminapi.PoolInfo
+	if err := c.Do(ctx, apiclient.Get(nil, "pool"), &pool); err != nil {
 		return err
 	}
-	nodes, statusErr := c.Status(ctx)
-	if obstacles := adminapi.UpgradeObstacles(nodes); statusErr == nil && len(obstacles) > 0 {
-		return chat.RefuseUpgrade(obstacles)
+	format := cmp.Or(pool.Format, "0.2") // the first two releases name no format
+	if !pool.Formed || event.Knows(format, event.PreviousFormat) {
+		return nil
 	}
-	return err
-}
-
-// announceAutomaticStep warns before a rolling restart that can take a pool from format 0.2 to 0.3, which needs no
-// command and cannot be undone. all is the status of the nodes, and order has those that will restart.
-func (a *app) announceAutomaticStep(all []adminapi.NodeStatus, order []event.NodeID) {
-	last := lastNodeBefore03(all, order)
-	if last == "" {
-		return
-	}
-	a.sayStep(last, "is the last node with release 0.2. If it restarts with a newer one, the pool moves to format 0.3 "+
-		"by itself, and no node can go back to 0.2. To try the new release first, name only the other nodes")
-}
-
-// lastNodeBefore03 returns the node after whose restart no node would run release 0.2, or "" if there is none.
-func lastNodeBefore03(all []adminapi.NodeStatus, order []event.NodeID) event.NodeID {
-	last := -1
-	for _, n := range all {
-		if event.Knows(n.Version, event.Format03) {
-			continue
-		}
-		position := slices.Index(order, n.Node)
-		if position < 0 {
-			return "" // this node keeps the pool in its format
-		}
-		last = max(last, position)
-	}
-	if last < 0 {
-		return ""
-	}
-	return order[last]
+	return chat.Refuse(chat.CodeConflict,
+		"the pool has data of format %s, and a rolling upgrade to %s needs format %s. "+
+			"If all nodes run release %[3]s, first run `parley pool upgrade finish`. "+
+			"Otherwise stop all nodes, and start them with the new version: "+
+			"see 'parley manual operate/upgrade-from-older-releases'",
+		format, chat.NewestFormat(), event.PreviousFormat[1:])
 }
 
 // remindOfUpgrade says after a rolling restart that only the last step of an upgrade is left.
 func (a *app) remindOfUpgrade(ctx context.Context, c *apiclient.Client) {
 	var u adminapi.Upgrade
-	// Nodes of earlier releases do not know the request, and the restart has succeeded whatever the answer is.
+	// The restart has succeeded whatever the answer is.
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err == nil && !u.Finished && len(u.Obstacles) == 0 {
 		a.Hint("%s", u.Summary())
 	}

@@ -114,7 +114,7 @@ func TestBehindBalancer(t *testing.T) {
 		return !slices.ContainsFunc(x.nodes, func(n *Node) bool {
 			st := n.views.State()
 			_, ok := st.RoomByName("Announcements")
-			return !ok || !st.Uses(event.Format03) || len(n.members.Accepting()) < 2
+			return !ok || len(n.members.Accepting()) < 2
 		})
 	})
 	x.write(0, "marker") // every node has the starts of all

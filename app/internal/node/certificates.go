@@ -13,7 +13,6 @@ import (
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/health"
 	"parley/app/internal/pki"
-	"parley/log/event"
 	"parley/raftnode"
 )
 
@@ -36,7 +35,7 @@ func (n *Node) openPublic() (err error) {
 
 func (n *Node) openACME() error {
 	c := acme.Config{ACME: n.cfg.TLS.ACME, File: filepath.Join(n.cfg.Data, datadir.ACME), Logger: n.logger,
-		Leads: func() bool { return n.raft.IsLeader() && n.views.State().Uses(event.Format03) },
+		Leads: func() bool { return n.raft.IsLeader() },
 		Others: func() (out []acme.Other) {
 			for _, m := range n.members.Members() {
 				if m.ID != n.id {

@@ -266,7 +266,8 @@ func (n *Node) starting(who string) error {
 
 // Waits says, for people, why a node is not ready yet.
 func (n *Node) Waits() string {
-	return cmp.Or(n.members.Waits(), n.views.Behind(), "the pool has not yet noted the start of this node")
+	return cmp.Or(n.members.Waits(), n.agent.FormatWaits(), n.views.Behind(),
+		"the pool has not yet noted the start of this node")
 }
 
 // isReady reports whether no health check fails: the node serves clients, and its vote counts if it has one. This is

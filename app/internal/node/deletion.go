@@ -53,7 +53,7 @@ func (n *Node) unrecordedRecovery() error {
 	if pending != nil {
 		return errors.New("the pool is recording its recovery")
 	}
-	return n.agent.RecoveryObjection()
+	return nil
 }
 
 // pausedSince is the guard in the form that the service for files needs.

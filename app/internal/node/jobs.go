@@ -53,11 +53,11 @@ func (n *Node) startupJobs() []jobs.Job {
 		{Name: "lost-nodes", Does: "ends the sessions of lost nodes", Every: twiceASecond, LeaderOnly: true,
 			Run: agent.WhileDeciding(agent.RecordLostNodes), Reset: agent.ForgetSilentNodes},
 		{Name: "command-key", Does: "renews the key that identifies repeated commands",
-			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.KeepFormat)},
+			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileServing(agent.RenewCommandKey)},
 		{Name: "wall-crossings", Does: "ends wall crossings whose time is over",
-			Every: twiceASecond, LeaderOnly: true, Confidential: true, Run: agent.WhileDeciding(agent.EndCrossings)},
+			Every: twiceASecond, LeaderOnly: true, Confidential: true, Run: agent.WhileServing(agent.EndCrossings)},
 		{Name: "guests", Does: "disables guests at their end date",
-			Every: time.Second, LeaderOnly: true, Run: agent.WhileDeciding(agent.EndGuests)},
+			Every: time.Second, LeaderOnly: true, Run: agent.WhileServing(agent.EndGuests)},
 	}
 	if n.provider != nil {
 		table = append(table, n.provider.Job(4*time.Second))
@@ -95,8 +95,6 @@ func (n *Node) poolJobs() []jobs.Job {
 			Every: time.Second, StartsLate: true, Run: n.compareLateDestinations()},
 		{Name: "clock-leaps", Does: "records leaps of the clock",
 			Every: twiceASecond, Run: n.agent.RecordClockLeaps},
-		{Name: "recovery-pause", Does: "pauses deletion for a recovery from before the upgrade",
-			Every: time.Second, Run: n.agent.PauseAfterUpgrade, Check: "deletion"},
 		{Name: "settings", Does: "records the node's settings and compares them",
 			Every: time.Second, Run: n.drift.Update, Check: "settings"},
 		{Name: "disk-growth", Does: "measures how fast the data disk fills",

@@ -40,7 +40,7 @@ func (n *Node) recordOldHistories() jobs.Func {
 		histories := slices.DeleteFunc(n.raft.OldHistories(), func(h raftnode.OldHistory) bool {
 			return h.Guessed && n.raft.Now()-h.Learned < countPatience
 		})
-		if len(histories) == 0 || !n.views.State().Uses(event.Format07) {
+		if len(histories) == 0 {
 			return nil
 		}
 		records, err := n.lossRecords(ctx)
@@ -152,11 +152,7 @@ func (n *Node) unrecordedLoss(ctx context.Context) string {
 		return ""
 	}
 	if command := extendLoss(n.raft.OldHistories(), records); command != nil {
-		next := "Repeat this in a minute"
-		if !n.views.State().Uses(event.Format07) {
-			next = "Let an operator run `parley pool upgrade finish` first"
-		}
-		return command.Recovery.Reason + ", and the audit log does not say so yet" + effect + next
+		return command.Recovery.Reason + ", and the audit log does not say so yet" + effect + "Repeat this in a minute"
 	}
 	events, err := n.eventsOfKinds(ctx, records[0].Offset, event.KindPoolRecovered, event.KindNodeStarted)
 	if err != nil {

@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"net/http/httptest"
 	"path/filepath"
@@ -150,7 +149,7 @@ func TestFollowersCatchAWrongIndex(t *testing.T) {
 	}
 }
 
-// A pool of a release gets its first root when its upgrade is finished, and the root covers the earlier events.
+// The first root of a pool of release 0.1 covers the earlier events.
 func TestIndexOfAnUpgradedPool(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -159,11 +158,6 @@ func TestIndexOfAnUpgradedPool(t *testing.T) {
 	x.cfg[0].Data, x.cfg[0].Backup.Dir = released.Unpack(t, t.TempDir()), t.TempDir()
 	x.start()
 	n := x.nodes[0]
-	if _, _, err := n.agent.CommitIndex(t.Context()); !strings.Contains(fmt.Sprint(err), "pool upgrade finish") {
-		t.Fatalf("before the upgrade is finished: %v", err)
-	}
-	finish := &chat.FinishUpgrade{Members: []event.NodeID{released.Node}, Format: chat.NewestFormat()}
-	x.do(chat.Origin{By: "admin:test", Trusted: true}, finish)
 	snapshot, _, err := n.agent.CommitIndex(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -63,9 +63,5 @@ func (a adminRelay) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeUnavailable, "the request is for %s, which does not answer: %v", a.to, err)
 	}
-	if resp.StatusCode == http.StatusTemporaryRedirect { // from a node before version 0.4 that no longer leads
-		_ = resp.Body.Close() // it is not needed
-		return nil, chat.Refuse(chat.CodeUnavailable, "%s no longer leads: try again", a.to)
-	}
 	return resp, nil
 }

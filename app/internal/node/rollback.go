@@ -103,11 +103,10 @@ func (n *Node) compareLastBackup(ctx context.Context) error {
 	return n.destinations.CompareAtStart(ctx, destination.Place{Dir: run.To})
 }
 
-// recordRollback begins a new timeline if a destination contradicts the present one, and the format has timelines.
+// recordRollback begins a new timeline if a destination contradicts the present one.
 func (n *Node) recordRollback(ctx context.Context) error {
-	s := n.views.State()
-	found := n.destinations.Rollback(s.Timeline())
-	if found == nil || !s.Uses(event.Format05) || n.yieldsToRecovery() {
+	found := n.destinations.Rollback(n.views.State().Timeline())
+	if found == nil || n.yieldsToRecovery() {
 		return nil
 	}
 	record := &chatcmd.RecordRollback{Timeline: found.Timeline, Above: found.Highest, Evidence: found.Finding(),
@@ -131,16 +130,10 @@ func (n *Node) yieldsToRecovery() bool {
 
 // unrecordedRollback objects to automatic deletion while the log does not have a rollback that this node has found.
 func (n *Node) unrecordedRollback() error {
-	s := n.views.State()
-	found := n.destinations.Rollback(s.Timeline())
-	switch {
-	case found == nil:
-		return nil
-	case s.Uses(event.Format05):
+	if found := n.destinations.Rollback(n.views.State().Timeline()); found != nil {
 		return found
 	}
-	return fmt.Errorf("%s, so the pool runs on an old copy of its data, and new messages can get "+
-		"the ids of lost ones. A new timeline needs format 0.5: run `parley pool upgrade finish`", found.Finding())
+	return nil
 }
 
 // mayBeRolledBack reports whether a rollback is possible or known, but not in the audit log.

@@ -3,6 +3,7 @@ package node
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,8 +15,8 @@ import (
 	"parley/projections/chat"
 )
 
-// Until the upgrade is finished, a rollback stops deletion and writes nothing that release 0.4 cannot read.
-func TestRollbackBeforeFormat05(t *testing.T) {
+// An old copy of the disk is noticed even if its format had no timelines.
+func TestRollbackToAnOutdatedFormat(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	x := newTimeTravel(t)
@@ -30,14 +31,9 @@ func TestRollbackBeforeFormat05(t *testing.T) {
 	x.stop(0)
 	x.cfg[0].Data = released.Unpack(t, t.TempDir())
 	x.start()
-	err := x.nodes[0].deletion.Check()
-	if err == nil || !strings.Contains(err.Error(), "pool upgrade finish") || x.state().Uses(event.Format05) {
-		t.Fatalf("in format %s, deletion: %v", x.state().Format(), err)
-	}
-	finish := &chat.FinishUpgrade{Members: []event.NodeID{released.Node}, Format: chat.NewestFormat()}
-	x.do(chat.Origin{By: "admin:test", Trusted: true}, finish)
 	until(t, "a new timeline", func() bool { return x.state().Timeline() != 0 })
-	if pauses := x.state().DeletionPauses(); len(pauses) != 1 || pauses[0].Cause != event.PausedByRollback {
+	byRollback := func(p chat.DeletionPause) bool { return p.Cause == event.PausedByRollback }
+	if pauses := x.state().DeletionPauses(); !slices.ContainsFunc(pauses, byRollback) {
 		t.Errorf("the pauses are %+v", pauses)
 	}
 }

@@ -152,7 +152,6 @@ func TestIndexIsCopiedBetweenNodes(t *testing.T) {
 	t.Parallel()
 	x := newTrio(t)
 	n := x.nodes[0]
-	until(t, "format 0.3", func() bool { return n.views.State().Uses(event.Format03) })
 	for _, other := range x.nodes[1:] { // an index without messages has no checkpoint before that
 		if err := errors.Join(other.views.Search.WaitFor(t.Context(), 1), other.views.Search.Rebuild(t.Context(), nil)); err != nil {
 			t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 
 	"parley/app/internal/pki"
 	"parley/internal/admin/secrets"
-	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/kerberos"
 )
@@ -29,9 +28,6 @@ func (n *Node) openVault() (err error) {
 func (n *Node) lastingSeeds() ([][]byte, error) {
 	st := n.views.State()
 	_, successor := st.SigningKeys().Revoked()
-	if !st.Uses(event.Format05) { // nodes of release 0.4 use the first key
-		successor = ""
-	}
 	file := pki.KeyFile(n.cfg.SigningKey)
 	key, err := file.Signing(n.id, successor)
 	if err != nil { // the pool was restored without its keys

@@ -92,8 +92,6 @@ func (n *Node) signOnOnlyProblem(context.Context) error {
 	switch st := n.views.State(); {
 	case n.starting("the node") != nil:
 		return ops.Unchecked("the node has not started yet")
-	case !st.Uses(event.Format06):
-		return errors.New("oidc.only is sure to apply on all nodes only after `parley pool upgrade finish`")
 	case !st.SingleSignOnOnly():
 		return errors.New("oidc.only does not apply, because the audit log lacks the settings of this node")
 	case len(n.lockouts.of(st).Undeclared) > 0:

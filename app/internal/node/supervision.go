@@ -11,9 +11,6 @@ import (
 // queue is behind, because even the oldest message may have been reported.
 func (n *Node) purgeableUpTo() event.Offset {
 	st := n.views.State()
-	if !st.Uses(event.Format05) {
-		return n.archives.Delivered()
-	}
 	ctx, cancel := context.WithTimeout(n.run, 10*time.Second)
 	defer cancel()
 	err := n.views.Reviews.WaitFor(ctx, st.Offset())

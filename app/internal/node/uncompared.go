@@ -89,10 +89,6 @@ func (n *Node) skipMessageIDs(ctx context.Context, reason string) error {
 	if n.joinsRunningPool(ctx) {
 		return nil
 	}
-	if !n.views.State().Uses(event.Format05) {
-		n.logger.Warn(reason + "; if this disk is an old copy, new messages get the ids of lost ones")
-		return nil
-	}
 	out, err := n.agent.Submit(ctx, &chat.StartNode{Version: version.Number, SkipIDsAt: n.raft.Now()})
 	if err != nil {
 		return fmt.Errorf("skip message ids, because %s: %w", reason, err)

@@ -22,7 +22,7 @@ type Digest struct {
 	IndexRoot   string       `json:"index_root,omitempty" doc:"the root that this node has computed there, in hex"`
 }
 
-// TimelineHeader has NodeStatus.Timeline in the answers of /readyz on the HTTPS ports, since version 0.7.
+// TimelineHeader has NodeStatus.Timeline in the answers of /readyz on the HTTPS ports.
 const TimelineHeader = "Parley-Timeline"
 
 // MaxNodes is the maximum size of a pool: Microsoft's server allows four active and four standby nodes.
@@ -81,7 +81,7 @@ const (
 	VoteStandIn = "stand-in"
 )
 
-// Votes reports whether the node counts for the quorum. Before version 0.3 that is not known of a node that is down.
+// Votes reports whether the node counts for the quorum.
 func (s NodeStatus) Votes() bool {
 	return s.Vote == VoteYes || s.Vote == VoteStandIn || s.Vote == "" && (s.State == StateLeader || s.State == StateVoter)
 }
@@ -98,12 +98,11 @@ func (s NodeStatus) Reports(check string) bool {
 	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, check+": ") })
 }
 
-// WhyNotReady returns the problem that keeps the node from being ready, or "" if it reports none. A node before version
-// 0.4 does not tell failures from warnings, so its first problem is taken.
+// WhyNotReady returns the problem that keeps the node from being ready, or "" if it reports none.
 func (s NodeStatus) WhyNotReady() string {
 	for _, problem := range s.Problems {
 		check, _, _ := strings.Cut(problem, ": ")
-		if len(s.Failing) == 0 || slices.Contains(s.Failing, check) {
+		if slices.Contains(s.Failing, check) {
 			return problem
 		}
 	}
@@ -237,7 +236,7 @@ type PoolInfo struct {
 	PoolURI string       `json:"pool_uri"`
 	Site    string       `json:"site" doc:"empty: none"`
 	Formed  bool         `json:"formed"`
-	Format  string       `json:"format" doc:"format of the data that the pool writes, such as 0.3; see /upgrade"`
+	Format  string       `json:"format" doc:"format of the data that the pool writes, such as 0.8; see /upgrade"`
 	Leader  event.NodeID `json:"leader" doc:"empty: none known"`
 	Node    event.NodeID `json:"node" doc:"which answers"`
 	Offset  event.Offset `json:"offset" doc:"offset of the room state in the answer"`

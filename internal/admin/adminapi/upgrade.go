@@ -11,7 +11,7 @@ import (
 
 // Upgrade says how far the upgrade of a pool is.
 type Upgrade struct {
-	Format        string `json:"format" doc:"format of the data that the pool writes, such as 0.3"`
+	Format        string `json:"format" doc:"format of the data that the pool writes, such as 0.8"`
 	NewestFormat  string `json:"newest_format" doc:"format that the version of the answering node can write"`
 	Finished      bool   `json:"finished" doc:"the pool writes the newest format"`
 	OldestRelease string `json:"oldest_release" doc:"oldest release that a node can still be started with"`
@@ -32,7 +32,7 @@ func UpgradeObstacles(nodes []NodeStatus) []string {
 			obstacles = append(obstacles, fmt.Sprintf("%s is down", n.Node))
 		case n.Version == "":
 			obstacles = append(obstacles, fmt.Sprintf("%s does not report its version", n.Node))
-		case !event.Knows(n.Version, "v"+chat.NewestFormat()):
+		case !event.Knows(n.Version, event.NewestFormat):
 			obstacles = append(obstacles, fmt.Sprintf("%s runs version %s", n.Node, n.Version))
 		}
 	}

@@ -18,7 +18,6 @@ import (
 
 	"parley/internal/version"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // LeastPeople is the size of the smallest firm that has everybody whom the tasks name.
@@ -33,7 +32,7 @@ type Options struct {
 	Rest     time.Duration // between the end of the work and the task memory
 
 	Program string // parley, with parley-verify beside it; empty: the one beside this program, or in the PATH
-	Earlier string // parley of release 0.4 or later, for the baselines; empty: none
+	Earlier string // parley of the previous release, for the baselines; empty: none
 
 	Work     string // an empty directory, which the caller removes
 	Store    string // the directory that keeps the pools for later runs, on the same file system; empty: Work
@@ -151,11 +150,11 @@ func findReleases(ctx context.Context, o *Options) (present, earlier release, er
 	if err != nil {
 		return present, earlier, fmt.Errorf(advice, err)
 	}
-	present.format = "v" + chat.NewestFormat()
+	present.format = event.NewestFormat
 	earlier = release{program: o.Earlier, verifier: present.verifier, isEarlier: true}
 	if o.Earlier != "" {
 		if earlier.format, err = formatOf(ctx, o.Earlier); err != nil {
-			return present, earlier, fmt.Errorf("%w; give --earlier the program parley of release 0.4 or later", err)
+			return present, earlier, fmt.Errorf("%w; give --earlier the program parley of the previous release", err)
 		}
 	}
 	return present, earlier, nil
@@ -172,7 +171,7 @@ func formatOf(ctx context.Context, program string) (string, error) {
 		return "", fmt.Errorf("read the version of %s: %w", program, err)
 	}
 	format := semver.MajorMinor("v" + build.Version)
-	if semver.Compare(format, event.Format04) < 0 || semver.Compare(format, "v"+chat.NewestFormat()) > 0 {
+	if format != event.PreviousFormat && format != event.NewestFormat {
 		return "", fmt.Errorf("%s has the version %q", program, build.Version)
 	}
 	return format, nil

@@ -19,7 +19,7 @@ import (
 var monday = time.Date(2026, 3, 16, 11, 30, 0, 0, time.UTC)
 
 func TestGeneratedLog(t *testing.T) {
-	for _, format := range []string{event.Format04, event.Format05} {
+	for _, format := range []string{event.PreviousFormat, event.NewestFormat} {
 		dir, size := filepath.Join(t.TempDir(), "pool"), Size{People: LeastPeople, Days: 9}
 		wanted := recipe{Size: size, Format: format, Made: monday}
 		if _, err := generate(t.Context(), dir, wanted, 15000, observer{}); err != nil {
@@ -61,7 +61,7 @@ func TestGeneratedLog(t *testing.T) {
 			t.Errorf("%s: the log has format %s, and ends at %v", format, state.Format(), state.At())
 		}
 		roots, err := eventindex.Verify(t.Context(), l, l.Head().Offset, func(event.Offset) {})
-		if err != nil || (roots >= uint64(size.Days)) != (format == event.Format05) {
+		if err != nil || roots < uint64(size.Days) {
 			t.Errorf("%s: %d roots of the index, %v", format, roots, err)
 		}
 	}
@@ -130,7 +130,7 @@ func TestRenewalFigures(t *testing.T) {
 		if habit.spent {
 			most = renewals
 		}
-		events, bytes, err := playRenewals(newLeader(nil, event.Format05), habit)
+		events, bytes, err := playRenewals(newLeader(nil, event.NewestFormat), habit)
 		if err != nil || events == 0 || events > most {
 			t.Errorf("%s: %d renewals write %d events (%v)", habit.name, renewals, events, err)
 		}

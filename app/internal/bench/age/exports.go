@@ -13,7 +13,6 @@ import (
 	"parley/app/internal/bench/company"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
-	"parley/log/event"
 )
 
 const (
@@ -139,7 +138,7 @@ func (t *trial) exportSelected(ctx context.Context) error {
 	}
 	size := s.size(selectedExport)
 	wall, cpu, peak := s.figures(selectedExport)
-	size.AtMost, cpu = 2, t.withTarget(cpu, 1.0/15, event.Format04)
+	size.AtMost = 2
 	size.earlierName, cpu.earlierName = completeExport+": size", completeExport+": processor time"
 	t.add(size, wall, cpu, peak, verification(selectedExport, s.verified), s.completeness(selectedExport))
 	return nil

@@ -190,7 +190,7 @@ func (h *history) passTime(ctx context.Context, to time.Time) error {
 		if err := h.purge(); err != nil {
 			return err
 		}
-		if h.nextDuties.Hour() == 0 && h.state.Uses(event.Format05) {
+		if h.nextDuties.Hour() == 0 {
 			if err := h.commitIndex(ctx); err != nil {
 				return fmt.Errorf("record a root of the index: %w", err)
 			}

@@ -12,7 +12,6 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
-	"parley/log/event"
 )
 
 func (t *trial) addNode(ctx context.Context) error {
@@ -103,7 +102,7 @@ func (t *trial) timeNewNode(ctx context.Context, task, name string) (copied bool
 	t.options.Progress("age: %s has copied projections: %t", name, copied)
 	wall, cpu, peak := c.figures(task + " until it is ready")
 	wall.AtMost = 5 * 60
-	t.add(wall, t.withTarget(cpu, 1.0/2, event.Format05), peak)
+	t.add(wall, cpu, peak)
 	if err := errors.Join(t.reportCatchUp(ctx, n, task, c), n.stop()); err != nil {
 		return copied, err
 	}

@@ -34,7 +34,7 @@ var tokenHabits = []tokenHabit{
 // reportRenewals measures what the renewals of single sign-ons add to the audit log, with the default lifetimes.
 func (t *trial) reportRenewals(context.Context) error {
 	for _, habit := range tokenHabits {
-		events, bytes, err := playRenewals(newLeader(nil, event.Format05), habit) // it only decides
+		events, bytes, err := playRenewals(newLeader(nil, event.NewestFormat), habit) // it only decides
 		if err != nil {
 			return err
 		}

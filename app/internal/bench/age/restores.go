@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-
-	"parley/log/event"
 )
 
 // preparedTargetDays is the age from which a prepared restore has a target against an ordinary one.
@@ -103,12 +101,10 @@ func (t *trial) reportFullBackup(all *restoreRounds) {
 
 func (t *trial) reportOrdinaryRestores(all *restoreRounds) {
 	const earlier = "the earlier release"
-	wall, cpu, peak := all.served.figures("restoring until chat is served", all.earlierServed, earlier)
-	t.add(wall, t.withTarget(t.withTarget(cpu, 1.0/3, event.Format04), 1.05, event.Format06), peak)
+	t.add(all.served.figures("restoring until chat is served", all.earlierServed, earlier))
 	t.add(all.complete.figures("restoring until all projections are complete", all.earlierComplete, earlier))
-	wall, cpu, peak = all.preparing.figures("preparing from nothing", all.earlierComplete,
-		earlier+"'s restore with all projections")
-	t.add(wall, t.withTarget(cpu, 1.1, event.Format06), peak)
+	t.add(all.preparing.figures("preparing from nothing", all.earlierComplete,
+		earlier+"'s restore with all projections"))
 }
 
 func (t *trial) reportPreparedRestores(all *restoreRounds) {

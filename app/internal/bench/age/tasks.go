@@ -82,9 +82,6 @@ func (t *trial) rebuild(ctx context.Context) error {
 	if err := t.startWithoutProjections(ctx, "a start without projections"); err != nil {
 		return err
 	}
-	if t.format == event.Format04 { // that release lacks the command
-		return nil
-	}
 	c, err := t.measureSettled(ctx, func() error { return t.parley(ctx, "projection", "rebuild", "--all") })
 	if err == nil {
 		t.add(c.figures("rebuilding all projections"))

@@ -11,7 +11,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
-	"parley/log/event"
 )
 
 const (
@@ -94,9 +93,6 @@ func (t *trial) settle(ctx context.Context) error {
 
 // checkDeletion makes sure that retention runs, as in a pool that has never stopped.
 func (t *trial) checkDeletion(ctx context.Context) error {
-	if t.format == event.Format04 {
-		return nil // it has no pauses
-	}
 	var status adminapi.DeletionStatus
 	if err := t.node.api.Do(ctx, apiclient.Get(nil, "deletion"), &status); err != nil || len(status.Pauses) == 0 {
 		return err
@@ -121,14 +117,6 @@ func (t *trial) add(figures ...Figure) {
 	for _, f := range figures {
 		t.reportErr = errors.Join(t.reportErr, t.report(f))
 	}
-}
-
-// withTarget gives a figure a target for its ratio, if the earlier release is the one with a format.
-func (t *trial) withTarget(f Figure, ratio float64, format string) Figure {
-	if t.options.oldest.format == format {
-		f.RatioAtMost = ratio
-	}
-	return f
 }
 
 // figures returns the wall time, the processor time and the memory of a task.

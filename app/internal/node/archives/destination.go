@@ -185,11 +185,8 @@ func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 
 // Tidy implements compliance.Tidier.
 func (m *markedDirectory) Tidy(feed string, nodes []event.NodeID) error {
-	switch t := m.Adapter.(type) {
-	case compliance.Tidier:
-		return t.Tidy(feed, nodes)
-	case interface{ Tidy(feed string) error }: // an adapter of version 0.1
-		return t.Tidy(feed)
+	if tidier, ok := m.Adapter.(compliance.Tidier); ok {
+		return tidier.Tidy(feed, nodes)
 	}
 	return nil
 }

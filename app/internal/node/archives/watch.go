@@ -91,7 +91,7 @@ func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivew
 	state := w.Pool.State()
 	fd, _ := state.Feed(w.feed)
 	settings := archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired,
-		ExpectCopies: state.Uses(event.Format06)} // a node of 0.5 does not say which copies it has
+		ExpectCopies: true}
 	return w.files.Look(ctx, settings, min(head.At, w.Now())) // the log time may be ahead
 }
 

@@ -36,8 +36,11 @@ func align(mine, other adminapi.Digest, chainAt func(event.Offset) (event.Chain,
 	return other, err == nil
 }
 
-// sameRowsAs begins the versions of an earlier release whose room state has the same rows and hash as ours.
-const sameRowsAs = "0.5."
+// ofPreviousRelease reports whether a node has the previous release. Until the upgrade is finished, its room state has
+// the same rows and hash as ours.
+func ofPreviousRelease(version string) bool {
+	return strings.HasPrefix("v"+version, event.PreviousFormat+".")
+}
 
 // judge compares digests at one offset. It compares the logs of all nodes, but the states only of nodes with the same
 // rows: another version may have more in its state, and so another hash. If the two sides are equally large, it
@@ -52,7 +55,7 @@ func judge(mine adminapi.Digest, others []adminapi.Digest) Verdict {
 		return v
 	}
 	v = judgeIndex(mine, others)
-	earlier := judgeState(mine, others, func(version string) bool { return strings.HasPrefix(version, sameRowsAs) })
+	earlier := judgeState(mine, others, ofPreviousRelease)
 	if v.Err == nil { // only a warning: a fault of one version must not end each node that is upgraded
 		v.Err, v.differ = earlier.Err, earlier.differ
 	}

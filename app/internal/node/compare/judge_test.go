@@ -138,13 +138,13 @@ func TestJudgeIndex(t *testing.T) {
 	}
 }
 
-func TestStatesAreComparedWithNodesOf05(t *testing.T) {
+func TestStatesAreComparedWithThePreviousRelease(t *testing.T) {
 	if version := state.New().Version(); version != 12 {
-		t.Fatalf("the rows have version %d, and those of 0.5 have 12: change sameRowsAs", version)
+		t.Fatalf("the rows have version %d, and those of 0.7 have 12: judge cannot compare them", version)
 	}
-	mine := adminapi.Digest{Node: "n1", Version: "0.6.0", State: "a"}
+	mine := adminapi.Digest{Node: "n1", Version: "0.8.0", State: "a"}
 	for theirs, differing := range map[string]int{"a": 0, "": 0, "b": 2} {
-		old := adminapi.Digest{Node: "n2", Version: "0.5.0", State: theirs}
+		old := adminapi.Digest{Node: "n2", Version: "0.7.0", State: theirs}
 		v := judge(mine, []adminapi.Digest{old, old})
 		if len(v.differ) != differing || (v.Err != nil) != (differing > 0) || v.outvoted {
 			t.Errorf("their state is %q: %+v", theirs, v)

@@ -3,7 +3,7 @@
 //
 // One node, the performer, does the work of a duty. That is the leader, unless it has named a delegate in its notice to
 // the other nodes. A delegate keeps the duty until it is stalled, drained, cut off or gone, or the leadership changes.
-// Nothing is stored, and a node of an earlier release neither names a delegate nor becomes one.
+// Nothing is stored.
 //
 // Two nodes can work at once for a moment, as at a change of the leader, so a duty must be safe under that.
 package delegation

@@ -72,9 +72,6 @@ type pictureSync struct {
 func (r *Runner) syncPictures(
 	ctx context.Context, source *chat.Source, entries []accountEntry, by chat.Origin,
 ) adminapi.DirectoryPictures {
-	if !r.Pool.State().Uses(event.Format05) {
-		return adminapi.DirectoryPictures{}
-	}
 	run := pictureSync{Runner: r, directory: source.Name, checked: r.checkedPicturesOf(source.Name),
 		origin: chat.Origin{By: by.By, Node: by.Node}.AsPool()}
 	password, err := r.Vault.Reveal(source.Info.Account(), &source.Secret)

@@ -36,7 +36,7 @@ type Watcher struct {
 	State  func() *chat.State
 	Peers  func() []Peer
 	Submit func(context.Context, chat.Command) (chat.Outcome, error)
-	// Ask calls a peer for its settings. They are in the log only once the pool writes format 0.5.
+	// Ask calls a peer for its settings, which the log may not have yet.
 	Ask func(context.Context, event.NodeID) (config.Settings, error)
 
 	mu      panics.Mutex
@@ -68,11 +68,11 @@ func (w *Watcher) Own() config.Settings {
 	return w.own
 }
 
-// Record records the node's settings, if the pool's format has the event and they are new. It returns when that is
-// done or refused, or when ctx ends. Problem reports a refusal.
+// Record records the node's settings, if they are new. It returns when that is done or refused, or when ctx ends.
+// Problem reports a refusal.
 func (w *Watcher) Record(ctx context.Context) {
 	own := w.Own()
-	if s := w.State(); !s.Uses(event.Format05) || maps.Equal(s.NodeSettings(w.Node), own) {
+	if maps.Equal(w.State().NodeSettings(w.Node), own) {
 		return
 	}
 	var record chatcmd.RecordSettings
@@ -88,8 +88,7 @@ func (w *Watcher) Record(ctx context.Context) {
 	w.refusal = err
 }
 
-// Update records the settings if they have changed or an upgrade was finished, and asks the peers whose settings the
-// log lacks.
+// Update records the settings if they have changed, and asks the peers whose settings the log lacks.
 func (w *Watcher) Update(ctx context.Context) error {
 	w.Refresh()
 	w.Record(ctx)
@@ -138,7 +137,6 @@ type comparison struct {
 	differences []config.Difference
 	unknown     []string // peers that are about to tell their settings
 	silent      []string // peers that are down, and have left no record
-	older       []string // peers whose version cannot tell
 }
 
 func (w *Watcher) compare() (c comparison) {
@@ -146,11 +144,9 @@ func (w *Watcher) compare() (c comparison) {
 	byNode := map[string]config.Settings{string(w.Node): w.Own()}
 	for _, p := range w.Peers() {
 		settings := w.settingsOf(s, p)
-		node, hasRun := s.Node(p.ID)
+		_, hasRun := s.Node(p.ID)
 		switch {
 		case p.Digest == "" && !hasRun: // it was only added
-		case p.Digest == "" && !event.Knows(node.Version, event.Format05):
-			c.older = append(c.older, string(p.ID))
 		case p.Digest == "" && p.Awaited, p.Digest != "" && settings == nil: // its record may be outdated
 			c.unknown = append(c.unknown, string(p.ID))
 		case settings == nil:
@@ -176,8 +172,6 @@ func (w *Watcher) Problem() error {
 		return fmt.Errorf("the audit log lacks the settings of this node: %w", refusal)
 	case len(c.unknown)+len(c.silent) > 0:
 		return notKnownYet(append(c.unknown, c.silent...))
-	case len(c.older) > 0:
-		return ops.Unchecked("the version of " + strings.Join(c.older, ", ") + " does not tell its settings")
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package drift
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,7 +9,6 @@ import (
 	"parley/app/internal/config"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/ops"
 )
 
 // pool is a state, and the commands of its nodes.
@@ -19,11 +17,11 @@ type pool struct {
 	state *chat.State
 }
 
-func newPool(t *testing.T, format string, versions ...string) *pool {
+func newPool(t *testing.T, nodes int) *pool {
 	p := &pool{t, chat.NewState()}
-	p.fold("n1", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:parley@a.test", Format: format})
-	for i, version := range versions {
-		p.fold(event.NodeID(fmt.Sprint("n", i+1)), &event.NodeStarted{Incarnation: 1, Version: version})
+	p.fold("n1", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:parley@a.test", Format: event.NewestFormat})
+	for i := range nodes {
+		p.fold(event.NodeID(fmt.Sprint("n", i+1)), &event.NodeStarted{Incarnation: 1, Version: "test"})
 	}
 	return p
 }
@@ -87,7 +85,7 @@ func TestComparison(t *testing.T) {
 		"down without a record":   {nil, Peer{}, unknown, unknown},
 		"no matter for deletion":  {scanning, Peer{}, "files.clamd is not set on n1 but set on n2", ""},
 	} {
-		p := newPool(t, event.Format05, "0.5.0", "0.5.0")
+		p := newPool(t, 2)
 		if c.recorded != nil {
 			p.start("n2", c.recorded)
 		}
@@ -102,7 +100,7 @@ func TestComparison(t *testing.T) {
 func TestSecretFileChangesWhileTheNodeRuns(t *testing.T) {
 	old := config.Settings{"backup.passphrase_file": "(secret 01:aa)"}
 	changed := config.Settings{"backup.passphrase_file": "(secret 01:bb)"}
-	p := newPool(t, event.Format05, "0.5.0", "0.5.0")
+	p := newPool(t, 2)
 	p.start("n2", old)
 	w := p.start("n1", old, Peer{ID: "n2"})
 	told := ""
@@ -117,22 +115,17 @@ func TestSecretFileChangesWhileTheNodeRuns(t *testing.T) {
 	}
 }
 
-func TestDuringAnUpgrade(t *testing.T) {
-	p := newPool(t, event.Format04, "0.5.0", "0.4.0", "0.5.0")
-	before := p.state.Offset()
-	w := p.start("n1", keepFour, Peer{ID: "n2"})
-	if err := w.Problem(); !errors.As(err, new(ops.Unchecked)) || w.Objection() != nil || p.state.Offset() != before {
-		t.Errorf("with a node of 0.4: %v, %v, event %d", err, w.Objection(), p.state.Offset())
-	}
-	w = p.start("n1", keepFour, Peer{ID: "n2"}, Peer{ID: "n3", Digest: keepAll.Digest()})
-	expect(t, "before n3 has answered", w.Objection(), "n3 are not known yet")
+func TestPeerIsAskedForSettingsThatTheLogLacks(t *testing.T) {
+	p := newPool(t, 2)
+	w := p.start("n1", keepFour, Peer{ID: "n2", Digest: keepAll.Digest()})
+	expect(t, "before n2 has answered", w.Objection(), "n2 are not known yet")
 	w.Ask = func(context.Context, event.NodeID) (config.Settings, error) { return keepAll, nil }
-	w.ask(t.Context(), "n3")
-	expect(t, "after that", w.Objection(), "backup.keep is 4 on n1 but 0 on n3")
+	w.ask(t.Context(), "n2")
+	expect(t, "after that", w.Objection(), "backup.keep is 4 on n1 but 0 on n2")
 }
 
 func TestMissingFeedIsReportedUntilItIsEnded(t *testing.T) {
-	p := newPool(t, event.Format05, "0.5.0")
+	p := newPool(t, 1)
 	inFile, remove := []config.Feed{{Name: "f"}}, &chat.RemoveFeed{Feed: "f"}
 	withFeed := config.Settings{"feeds": "[f]", "feeds[f].name": "f"}
 	for range 2 { // it may return to the files
@@ -150,12 +143,4 @@ func TestMissingFeedIsReportedUntilItIsEnded(t *testing.T) {
 		expect(t, "removal", p.do("n1", remove), "")
 		expect(t, "ended", MissingFeeds(p.state, nil), "")
 	}
-}
-
-func TestMissingFeedBeforeTheUpgradeIsFinished(t *testing.T) {
-	p := newPool(t, event.Format04, "0.5.0")
-	expect(t, "claim", p.do("n1", &chat.ClaimFeed{Feed: "f"}), "")
-	expect(t, "missing", MissingFeeds(p.state, nil), "finish the upgrade")
-	expect(t, "deletion", FeedObjection(p.state, nil), "")
-	expect(t, "removal", p.do("n1", &chat.RemoveFeed{Feed: "f"}), "remove it there")
 }

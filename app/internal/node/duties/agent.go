@@ -38,11 +38,11 @@ type Agent struct {
 	silent     []event.NodeID // at the last run of RecordLostNodes
 	clockAsked time.Time      // when RecordClockLeaps last made the leader date an entry
 
-	recoveryPause owedPause
+	awaitsFormat atomic.Bool // this node has caught up, and the pool is outdated
 
 	recovering panics.PlainMutex // locked while a recovery is recorded
 
-	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old for a pause
+	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old to record it
 }
 
 // Request returns a command in the name of this node.

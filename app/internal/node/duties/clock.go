@@ -19,7 +19,7 @@ func uptime() event.Time { return event.Time(time.Since(processStart)) }
 // Date implements sequencer.Dater.
 func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
 	d.dating = d.state.Date(d.node, chat.Reading{Now: now, Steady: steady, BehindBefore: d.dating.Behind})
-	if d.dating.Leap != "" && d.state.Uses(event.Format03) && !d.state.Uses(event.Format05) {
+	if d.dating.Leap != "" && d.state.Outdated() && len(d.dating.Events) == 0 {
 		d.leapt(d.dating.Leap)
 	}
 	return sequencer.Dating{At: d.dating.At, LogTime: d.dating.LogTime, Events: d.dating.Events}
@@ -29,7 +29,7 @@ func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
 func (a *Agent) RecordClockLeaps(ctx context.Context) error {
 	st, now := a.State(), a.Raft.Now()
 	switch leap := a.unrecordedLeap.Load(); {
-	case leap != nil && st.Uses(event.Format05):
+	case leap != nil:
 		if _, err := a.Submit(ctx, &chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err != nil {
 			return err
 		}
@@ -47,14 +47,11 @@ func (a *Agent) RecordClockLeaps(ctx context.Context) error {
 	return nil
 }
 
-const resumeAtOnce = "To go on at once, run `parley pool upgrade finish` and `parley pool resume`"
-
 // ClockObjection holds automatic deletion back for a leap of the clock that is not in the log as a pause. own
 // is the clock of this machine.
 func (a *Agent) ClockObjection(own event.Time) error {
 	if leap := a.unrecordedLeap.Load(); leap != nil {
-		return fmt.Errorf("%s. Check the clocks of all nodes. If they are right, restart this node, and deletion "+
-			"goes on within a day. %s", *leap, resumeAtOnce)
+		return fmt.Errorf("%s. Check the clocks of all nodes", *leap)
 	}
 	return doubtClock(a.State(), own, a.Raft.Now())
 }
@@ -62,15 +59,10 @@ func (a *Agent) ClockObjection(own event.Time) error {
 // doubtClock compares the clock of this machine, by which files and backups expire, with the pool's clock and the log.
 func doubtClock(st *chat.State, own, pool event.Time) error {
 	const advice = "check the time synchronisation, for example with `timedatectl`"
-	if leap := st.UnrecordedLeap(); leap != "" {
-		return fmt.Errorf("%s. Check the clocks of all nodes. If they are right, deletion goes on within a day. %s",
-			leap, resumeAtOnce)
-	}
 	if off := time.Duration(own - pool).Abs(); off > chat.LeapBack {
 		return fmt.Errorf("the clock of this node is %v off that of the pool: %s", off.Round(time.Minute), advice)
 	}
-	// Before format 0.3 a quiet pool has no daily event.
-	if gap := time.Duration(pool - st.At()); gap > chat.LeapAhead && st.Uses(event.Format03) {
+	if gap := time.Duration(pool - st.At()); gap > chat.LeapAhead {
 		return fmt.Errorf("the clock is %v ahead of the last event: %s", gap.Round(time.Minute), advice)
 	}
 	return nil

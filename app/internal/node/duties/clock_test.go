@@ -41,7 +41,6 @@ func TestDoubtsAboutTheClock(t *testing.T) {
 		"this node is ahead":   {[]event.Time{start}, start + 2*hour, start, "2h0m0s off that of the pool"},
 		"this node is behind":  {[]event.Time{start}, start - 2*hour, start, "2h0m0s off that of the pool"},
 		"before the next key":  {[]event.Time{start}, leapt, leapt, "100h0m0s ahead of the last event"},
-		"after the next key":   {[]event.Time{start, leapt}, leapt, leapt, "deletion goes on within a day"},
 		"a day after the leap": {[]event.Time{start, leapt, leapt + 24*hour}, leapt + 24*hour, leapt + 24*hour, ""},
 	} {
 		err := doubtClock(poolWithKeys(t, c.keys...), c.own, c.pool)
@@ -51,7 +50,8 @@ func TestDoubtsAboutTheClock(t *testing.T) {
 	}
 }
 
-func TestLeaderOfAnOlderFormatObjectsAfterAStop(t *testing.T) {
+// The log of format 0.4 cannot record a leap, so the leader keeps it until the format is raised.
+func TestLeapInAnOutdatedPoolStopsDeletion(t *testing.T) {
 	a := new(Agent)
 	d := &decider{state: poolWithKeys(t, start), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
 	if d.Date(start+29*hour, time.Second); a.unrecordedLeap.Load() != nil {
@@ -60,7 +60,7 @@ func TestLeaderOfAnOlderFormatObjectsAfterAStop(t *testing.T) {
 	if d.Date(start+48*hour, time.Second); a.unrecordedLeap.Load() == nil {
 		t.Fatal("two days do not count as a leap")
 	}
-	if err := a.ClockObjection(start + 48*hour); err == nil || !strings.Contains(err.Error(), "restart this node") {
-		t.Errorf("the objection does not say how it ends: %v", err)
+	if err := a.ClockObjection(start + 48*hour); err == nil || !strings.Contains(err.Error(), "Check the clocks") {
+		t.Errorf("the objection does not say what to do: %v", err)
 	}
 }

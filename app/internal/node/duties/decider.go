@@ -85,7 +85,7 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 		const why = "the leader is rebuilding its room state; try again"
 		return nil, chat.Result{}, chat.Refuse(chat.CodeUnavailable, why)
 	}
-	if chat.IsQuery(r.Command) && d.state.Uses(event.Format03) {
+	if chat.IsQuery(r.Command) {
 		if err := d.rates.TakeQuery(&r.Origin, uptime()); err != nil {
 			return nil, chat.Result{}, err
 		}
@@ -110,7 +110,7 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 	if err := cmp.Or(d.awaitRecovery(dec.Events), d.awaitCheckedState(dec.Events)); err != nil {
 		return nil, chat.Result{}, err
 	}
-	if !charged && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
+	if !charged {
 		if err := d.rates.Take(&r.Origin, dec.Events, uptime()); err != nil {
 			return nil, chat.Result{}, err
 		}

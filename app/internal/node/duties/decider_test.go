@@ -30,29 +30,22 @@ func TestMessagesWaitForRecovery(t *testing.T) {
 	}
 }
 
-// A query to the leader writes nothing and is limited, both before and after the upgrade to format 0.4.
+// A query to the leader writes nothing and is limited.
 func TestQueriesAreLimited(t *testing.T) {
-	for _, format := range []string{event.Format03, event.Format04} {
-		state := chat.NewState()
-		formed := &event.PoolFormed{Domain: "a.test"}
-		for i, e := range []event.Event{formed, &event.FormatRaised{Format: format}} {
-			if err := state.Fold(event.Envelope{Offset: event.Offset(i + 1), Event: e}, nil); err != nil {
-				t.Fatal(err)
-			}
-		}
-		query := chat.Request{Origin: chat.Origin{By: "sip:ann@a.test", Node: "n1"}, Command: state.QueryCommand()}
-		if _, isNew := query.Command.(*chat.QueryLeader); isNew != (format == event.Format04) {
-			t.Errorf("format %s: the query is a %T", format, query.Command)
-		}
-		d := &decider{state: state, rates: rates.New(rates.Limits{Reads: 1})}
-		d.recovery = func() (*event.PoolRecovered, error) { return nil, nil }
-		query.Proven = 1
-		for _, limited := range []bool{false, true} {
-			events, _, err := d.Decide(query, event.Time(time.Hour))
-			tooFast := err != nil && chat.AsRefusal(err).Code == chat.CodeTooFast
-			if tooFast != limited || events != nil {
-				t.Errorf("format %s: %v, %v; want limited=%v", format, events, err, limited)
-			}
+	state := chat.NewState()
+	formed := &event.PoolFormed{Domain: "a.test", Format: event.NewestFormat}
+	if err := state.Fold(event.Envelope{Offset: 1, Event: formed}, nil); err != nil {
+		t.Fatal(err)
+	}
+	query := chat.Request{Origin: chat.Origin{By: "sip:ann@a.test", Node: "n1"}, Command: &chat.QueryLeader{}}
+	d := &decider{state: state, rates: rates.New(rates.Limits{Reads: 1})}
+	d.recovery = func() (*event.PoolRecovered, error) { return nil, nil }
+	query.Proven = 1
+	for _, limited := range []bool{false, true} {
+		events, _, err := d.Decide(query, event.Time(time.Hour))
+		tooFast := err != nil && chat.AsRefusal(err).Code == chat.CodeTooFast
+		if tooFast != limited || events != nil {
+			t.Errorf("%v, %v; want limited=%v", events, err, limited)
 		}
 	}
 }
@@ -95,8 +88,7 @@ func deciderWithPolicies(
 			t.Fatal(err)
 		}
 	}
-	fold(event.Draft{Event: &event.PoolFormed{Domain: "a.test"}})
-	fold(event.Draft{Event: &event.FormatRaised{Format: event.Format05}})
+	fold(event.Draft{Event: &event.PoolFormed{Domain: "a.test", Format: event.NewestFormat}})
 	fold(event.Draft{Event: &event.UserCreated{User: ann, Info: event.UserInfo{DisplayName: "Ann", Enabled: true}}})
 	for _, action := range []event.PolicyAction{event.ActionFlag, event.ActionWarn, event.ActionBlock} {
 		info := event.ContentPolicyInfo{Action: action, Terms: []string{string(action)}}

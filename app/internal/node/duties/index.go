@@ -19,8 +19,8 @@ const (
 )
 
 // CommitIndex records a fresh root of the verifiable index, for a proof. It returns the index at a marker that follows
-// all earlier events, and the offset of the event with its root, which this node's log has. It is refused before
-// format 0.5, and while the last root in the log differs from that of this node.
+// all earlier events, and the offset of the event with its root, which this node's log has. It is refused while the
+// last root in the log differs from that of this node.
 func (a *Agent) CommitIndex(ctx context.Context) (*eventindex.Snapshot, event.Offset, error) {
 	snapshot, err := a.markIndex(ctx)
 	if err != nil {
@@ -61,9 +61,6 @@ func (a *Agent) recordRoot(ctx context.Context, s *eventindex.Snapshot) (event.O
 // computed the same index as this one, up to a marker or further.
 func (a *Agent) CommitDueRoot(ctx context.Context, confirmed func(marker event.Offset) bool) error {
 	st, index := a.State(), a.Views.ProofIndex
-	if !st.Uses(event.Format05) {
-		return nil
-	}
 	formed, err := a.Views.TimeOf(1)
 	if err != nil {
 		return err

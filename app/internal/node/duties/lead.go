@@ -69,6 +69,16 @@ func (a *Agent) WhileDeciding(run jobs.Func) jobs.Func {
 	}
 }
 
+// WhileServing is WhileDeciding for a job whose commands an outdated pool refuses.
+func (a *Agent) WhileServing(run jobs.Func) jobs.Func {
+	return a.WhileDeciding(func(ctx context.Context) error {
+		if a.State().Outdated() {
+			return jobs.ErrNotDue
+		}
+		return run(ctx)
+	})
+}
+
 // RecordLostNodes records the nodes that were removed or have been silent for too long. One event ends all sessions of
 // such a node.
 func (a *Agent) RecordLostNodes(ctx context.Context) error {
@@ -114,16 +124,9 @@ func (a *Agent) EndCrossings(ctx context.Context) (err error) {
 	return err
 }
 
-// KeepFormat lets the pool use format 0.3 as soon as all its members know it, and renews the key that the format
-// needs. Later formats wait for `parley pool upgrade finish`.
-func (a *Agent) KeepFormat(ctx context.Context) error {
-	members, st := a.memberIDs(), a.State()
-	if st.Outdated() {
-		if _, err := a.Submit(ctx, &chat.RaiseFormat{Members: members}); err != nil {
-			return err
-		}
-		a.Logger.Info("no node runs release 0.2 any more, so the pool now writes format 0.3; there is no way back")
-	} else if !st.CommandKeyDue(a.Raft.Now()) {
+// RenewCommandKey renews the key of the commands' ids, if that is due.
+func (a *Agent) RenewCommandKey(ctx context.Context) error {
+	if !a.State().CommandKeyDue(a.Raft.Now()) {
 		return nil
 	}
 	renew := new(chat.RenewCommandKey)

@@ -13,8 +13,8 @@ import (
 	"parley/projections/chat"
 )
 
-// Start starts a new incarnation of this node, and returns when the node's own state has that event. Then it has everything that
-// was committed before.
+// Start starts a new incarnation of this node, and returns when the node's own state has that event. Then it has
+// everything that was committed before. In an outdated pool, Start also waits until the format is raised.
 func (a *Agent) Start(ctx context.Context) error {
 	o, err := a.announce(ctx)
 	if err != nil {
@@ -23,11 +23,14 @@ func (a *Agent) Start(ctx context.Context) error {
 	if err := a.Views.CatchUp(ctx, o); err != nil {
 		return err
 	}
+	if err := a.awaitFormat(ctx); err != nil {
+		return err
+	}
 	if err := a.Views.RecordFormat(); err != nil {
 		return fmt.Errorf("record the format of the pool in the log: %w", err)
 	}
-	if err := a.KeepFormat(ctx); err != nil { // the leader tries it too, but the first clients would be quicker
-		a.Logger.Debug("the format of the pool was not raised at the start", "error", err)
+	if err := a.RenewCommandKey(ctx); err != nil { // the leader tries it too, but the first clients would be quicker
+		a.Logger.Debug("the command key was not renewed at the start", "error", err)
 	}
 	return nil
 }
@@ -81,7 +84,6 @@ func (a *Agent) recordRecovery(ctx context.Context) error {
 	}
 	a.Logger.Warn("the pool was recovered without a majority of its voters", "kept", r.Kept, "lost", r.Lost,
 		"missing_after", r.After)
-	a.recoveryPause.note(a.State())
 	return a.Raft.Recovered()
 }
 

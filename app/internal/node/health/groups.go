@@ -65,8 +65,6 @@ func mappingProblem(s *chat.State, claim string, createsAccounts bool) string {
 		return onNoSide + "set oidc.groups_claim, or turn oidc.create_accounts off"
 	case claim == "" && len(mapped) > 0:
 		return "some groups have a claim value, which has no effect without oidc.groups_claim"
-	case claim != "" && !s.Uses(event.Format06):
-		return "oidc.groups_claim sets no groups and admits no new accounts until `parley pool upgrade finish`"
 	case createsAccounts && slices.ContainsFunc(barriers, hasUnmappedSide):
 		return onNoSide + "map each side with `parley group set GROUP --claim-value VALUE`"
 	}

@@ -42,7 +42,7 @@ type Copier struct {
 func (c *Copier) CopyIndex(ctx context.Context, others []adminapi.Member) {
 	for _, m := range others {
 		want, began := c.Search.Wanted(), time.Now()
-		if want.After += c.Ahead; want.After >= c.Log.Head().Offset || !c.State().Uses(event.Format03) {
+		if want.After += c.Ahead; want.After >= c.Log.Head().Offset {
 			return
 		}
 		path := fmt.Sprintf("%s?version=%d&after=%d", IndexPath, want.Version, want.After)

@@ -194,7 +194,6 @@ func TestNodeWithoutAGoodCopyReadsItsLog(t *testing.T) {
 		"truncated":   {peer.events, nil, rows(func(b *bytes.Buffer) { b.Truncate(b.Len() - 1) }), "is incomplete"},
 		"another log": {foreign, nil, nil, "made from a log with another event"},
 		"differing":   {peer.events, errors.New("it differs from n3"), nil, "it differs from n3"},
-		"release 0.4": {peer.events, nil, func(_ string, a *httptest.ResponseRecorder) { a.Code = 404 }, "before 0.5"},
 		"another release": {peer.events, nil, func(_ string, a *httptest.ResponseRecorder) {
 			a.Body = bytes.NewBufferString(strings.Replace(a.Body.String(), version.Number, "9.9.9", 1))
 		}, "it runs release 9.9.9"},

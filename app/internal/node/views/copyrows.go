@@ -114,9 +114,6 @@ func (c *Copier) offerOf(ctx context.Context, m adminapi.Member) (o offer, err e
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	err = c.fetch(ctx, m, OfferPath, func(body io.Reader) error { return json.NewDecoder(body).Decode(&o) })
-	if errors.Is(err, errNotOffered) {
-		return o, answerError{"it runs a release before 0.5"}
-	}
 	if err != nil {
 		return o, err
 	}

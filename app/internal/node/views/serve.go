@@ -20,7 +20,7 @@ import (
 // IndexPath is where a node gives its index of messages to others.
 const IndexPath = "/search/v1/messages"
 
-// Where a node gives its projections and snapshots to others. Releases before 0.5 do not have these paths.
+// Where a node gives its projections and snapshots to others.
 const (
 	OfferPath     = "/views/v1/offer"
 	rowsPath      = "/views/v1/rows/"      // and the name of a projection

@@ -23,7 +23,7 @@ func TestEveryProjectionIsInTheTable(t *testing.T) {
 	}
 	written := projectionsInSource(t, "../../../..")
 	for _, name := range written {
-		if !slices.Contains(entered, name) && name != "parley/projections/history.Order" { // only for programs of 0.2
+		if !slices.Contains(entered, name) {
 			t.Errorf("%s is a projection: give it a line in newTable", name)
 		}
 	}

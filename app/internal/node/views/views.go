@@ -271,9 +271,6 @@ func (v *Views) Close() error { return errors.Join(v.Search.Close(), v.store.Clo
 // ReviewedUpTo asks the review queue about a room, once the queue has the events of the present state.
 func (v *Views) ReviewedUpTo(ctx context.Context, room event.RoomID) (event.Offset, error) {
 	s := v.State()
-	if !s.Uses(event.Format05) {
-		return s.Offset(), nil
-	}
 	if err := v.Reviews.WaitFor(ctx, s.Offset()); err != nil {
 		return 0, err
 	}

@@ -20,7 +20,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/config"
-	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
@@ -437,7 +436,7 @@ func (s *scene) status(id event.NodeID) ([]adminapi.NodeStatus, error) {
 	cfg := s.config(id)
 	c, err := apiclient.New(apiclient.Options{Dir: s.box.Pool.Dir, Server: apiclient.Reachable(cfg.Reached(cfg.Listen.HTTPS))})
 	s.must(err)
-	return rolling.Status(s.t.Context(), c)
+	return c.Status(s.t.Context())
 }
 
 // green waits until all is well, and returns how long that took.

@@ -51,7 +51,7 @@ func (r *run) drainNode(id event.NodeID) error {
 	}
 	var n adminapi.NodeStatus
 	if err := r.pool.until(r.ctx, string(id)+" says that it is drained", func() bool {
-		all, _ := rolling.Status(r.ctx, r.pool.api) // it is empty after an error
+		all, _ := r.pool.api.Status(r.ctx) // it is empty after an error
 		n = statusOf(all, id)
 		return n.Drained
 	}); err != nil {
@@ -150,7 +150,7 @@ func (r *run) freezeLeader(leader event.NodeID) error {
 }
 
 func (r *run) rollingRestart() error {
-	all, err := rolling.Status(r.ctx, r.pool.api)
+	all, err := r.pool.api.Status(r.ctx)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (r *run) rollingRestart() error {
 		return err
 	}
 	x := rolling.Restart{Client: r.pool.api, Within: r.pool.o.Within, Say: func(id event.NodeID, step string) { r.note(id, "%s", step) }}
-	if err := x.Check(r.ctx, all, order); err != nil {
+	if err := x.Check(r.ctx, order); err != nil {
 		return err
 	}
 	for _, id := range order {
@@ -170,7 +170,7 @@ func (r *run) rollingRestart() error {
 	if err := errors.Join(rolling.Balance(r.ctx, r.pool.api, x.Say), r.flows(time.Now())); err != nil {
 		return err
 	}
-	if all, err = rolling.Status(r.ctx, r.pool.api); err != nil {
+	if all, err = r.pool.api.Status(r.ctx); err != nil {
 		return err
 	}
 	for _, n := range all {

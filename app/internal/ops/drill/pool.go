@@ -133,7 +133,7 @@ func (p *Pool) reachesAllNodes(ctx context.Context) bool {
 
 // survives refuses a pool that could not lose a node now.
 func (p *Pool) survives(ctx context.Context) error {
-	all, err := rolling.Status(ctx, p.api)
+	all, err := p.api.Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (p *Pool) leader(ctx context.Context) (id event.NodeID, err error) {
 // whole waits until all nodes are ready.
 func (p *Pool) whole(ctx context.Context) error {
 	return p.until(ctx, "all nodes are ready", func() bool {
-		all, err := rolling.Status(ctx, p.api)
+		all, err := p.api.Status(ctx)
 		return err == nil && len(all) == len(p.nodes) && !slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateDown || !n.Ready })
 	})
 }

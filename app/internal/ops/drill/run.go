@@ -12,7 +12,6 @@ import (
 	"slices"
 	"time"
 
-	"parley/app/internal/ops/rolling"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -62,7 +61,7 @@ func (r *run) told(by, about event.NodeID, words string) error {
 	}
 	began, said := time.Now(), ""
 	if err := r.pool.until(r.ctx, fmt.Sprintf("%s says what is wrong with %s", by, about), func() bool {
-		all, err := rolling.Status(r.ctx, c)
+		all, err := c.Status(r.ctx)
 		for _, n := range all {
 			for _, p := range n.Problems {
 				if err == nil && n.Node == about && pattern.MatchString(p) {
@@ -81,7 +80,7 @@ func (r *run) told(by, about event.NodeID, words string) error {
 // back waits until a node is ready again.
 func (r *run) back(id event.NodeID) error {
 	if err := r.pool.until(r.ctx, string(id)+" is ready again", func() bool {
-		all, err := rolling.Status(r.ctx, r.pool.api)
+		all, err := r.pool.api.Status(r.ctx)
 		return err == nil && slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == id && n.State != adminapi.StateDown && n.Ready })
 	}); err != nil {
 		return err

@@ -53,7 +53,7 @@ func (r *run) lostSite() error {
 
 // voters returns the voters, the leader first.
 func (r *run) voters() (out []event.NodeID, err error) {
-	all, err := rolling.Status(r.ctx, r.pool.api)
+	all, err := r.pool.api.Status(r.ctx)
 	for _, state := range []string{adminapi.StateLeader, adminapi.StateVoter} {
 		for _, n := range all {
 			if n.State == state {
@@ -137,7 +137,7 @@ func odd(site []event.NodeID) []event.NodeID { return site[:len(site)-(len(site)
 
 // vote makes the nodes of a site the voters, and one of them the leader.
 func (r *run) vote(site []event.NodeID) error {
-	all, err := rolling.Status(r.ctx, r.pool.api)
+	all, err := r.pool.api.Status(r.ctx)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/app/internal/ops/rolling"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/sipfront/siptest"
@@ -28,7 +27,7 @@ type Host struct {
 
 // findHosts returns the nodes of the pool's directory.
 func (p *Pool) findHosts(ctx context.Context) (hosts []Host, err error) {
-	all, err := rolling.Status(ctx, p.api)
+	all, err := p.api.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +93,7 @@ const visitWithin = 10 * time.Second
 // visitAll visits every node with both kinds of clients. The crowd would not notice a node that it cannot reach, because its
 // clients go to another one. A visit is repeated until it succeeds: a node refuses clients for a while after it has sent some away.
 func (r *run) visitAll(when string) (visits []Visit, err error) {
-	all, err := rolling.Status(r.ctx, r.pool.api)
+	all, err := r.pool.api.Status(r.ctx)
 	if err != nil {
 		return nil, err
 	}

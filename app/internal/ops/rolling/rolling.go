@@ -45,22 +45,6 @@ func failsOnly(n adminapi.NodeStatus, prefixes ...string) bool {
 	return len(n.Failing) > 0 && !slices.ContainsFunc(n.Failing, other)
 }
 
-// hasFullDisk reports whether a node says that its disk is full. Before version 0.4 it calls itself ready nevertheless.
-func hasFullDisk(n adminapi.NodeStatus) bool {
-	return slices.ContainsFunc(n.Problems, func(p string) bool {
-		return strings.HasPrefix(p, "disk: the data disk is full") // as the earlier releases word it
-	})
-}
-
-// refuseFirstRelease refuses a pool with a node that is too old for this package.
-func refuseFirstRelease(all []adminapi.NodeStatus) error {
-	if i := slices.IndexFunc(all, adminapi.NodeStatus.FirstRelease); i >= 0 {
-		return fmt.Errorf("%s runs version %s, which cannot do this: restart the nodes with the new program by hand "+
-			"('parley manual changelog#upgrade-from-01')", all[i].Node, all[i].Version)
-	}
-	return nil
-}
-
 // Order returns the nodes to restart, the leader last: the named ones, or all. It refuses a pool that cannot do without one of
 // its nodes.
 func Order(all []adminapi.NodeStatus, named []string) (order []event.NodeID, err error) {
@@ -71,13 +55,10 @@ func Order(all []adminapi.NodeStatus, named []string) (order []event.NodeID, err
 	}
 	var leader []event.NodeID
 	voters := 0
-	if err := refuseFirstRelease(all); err != nil {
-		return nil, err
-	}
 	for _, n := range all {
 		// A restart repairs a stopped projection, and applies a higher limit, so the operator may name such a node.
 		repairs := slices.Contains(named, string(n.Node)) && failsOnly(n, "projection-", "connections")
-		if n.State == adminapi.StateDown || !n.Ready && !repairs || hasFullDisk(n) {
+		if n.State == adminapi.StateDown || !n.Ready && !repairs {
 			return nil, fmt.Errorf("%s is not ready: %s", n.Node, reason(n))
 		}
 		if n.State != adminapi.StateStandby {
@@ -97,24 +78,13 @@ func Order(all []adminapi.NodeStatus, named []string) (order []event.NodeID, err
 	return append(order, leader...), nil
 }
 
-// Status asks for the status of all nodes.
-func Status(ctx context.Context, c *apiclient.Client) (all []adminapi.NodeStatus, err error) {
-	return c.Status(ctx)
-}
-
-// Check asks nodes whether they would start again, so that a rolling restart does not end halfway. all is their status.
-func (r *Restart) Check(ctx context.Context, all []adminapi.NodeStatus, nodes []event.NodeID) error {
-	for _, n := range all {
-		switch {
-		case !slices.Contains(nodes, n.Node):
-		case !event.Knows(n.Version, "v0.3"):
-			r.Say(n.Node, "runs version "+n.Version+", which cannot check its configuration before a restart")
-		default:
-			question := WouldStart(n.Node)
-			question.Patience = apiclient.ElectWithin
-			if err := r.Client.Do(ctx, question, nil); err != nil {
-				return err
-			}
+// Check asks nodes whether they would start again, so that a rolling restart does not end halfway.
+func (r *Restart) Check(ctx context.Context, nodes []event.NodeID) error {
+	for _, id := range nodes {
+		question := WouldStart(id)
+		question.Patience = apiclient.ElectWithin
+		if err := r.Client.Do(ctx, question, nil); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -135,25 +105,14 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 	if err != nil {
 		return err
 	}
-	drain, err := r.reachableWhenDrained(ctx, id)
-	if err != nil {
-		return err
-	}
 	steady, cancel := context.WithTimeout(context.WithoutCancel(ctx), stepsWithin) // an interrupt must not leave the node drained
 	defer cancel()
-	if drain {
-		r.Say(id, "is drained")
-		if err := r.ask(steady, id, "drain"); err != nil {
-			return err
-		}
-	} else {
-		r.Say(id, "is not drained first: the load balancer could not reach it afterwards")
+	r.Say(id, "is drained")
+	if err := r.ask(steady, id, "drain"); err != nil {
+		return err
 	}
 	r.Say(id, "restarts")
 	if err := r.ask(steady, id, "restart"); err != nil {
-		if !drain {
-			return err
-		}
 		if r.Client.Do(steady, apiclient.Request{Method: http.MethodDelete, Path: []string{"members", string(id), "drain"}}, nil) != nil {
 			err = fmt.Errorf("%w; the node is drained: `parley pool drain %s --undo` lets it accept clients again", err, id)
 		}
@@ -180,24 +139,12 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 	return ctx.Err()
 }
 
-// reachableWhenDrained reports whether a node could still be told to restart after a drain. A load balancer leaves a
-// drained node out, and only nodes since version 0.4 pass requests on to it. A node that restarts without a drain sends
-// its clients away while it stops.
-func (r *Restart) reachableWhenDrained(ctx context.Context, id event.NodeID) (bool, error) {
-	all, err := Status(ctx, r.Client)
-	if err != nil {
-		return false, err
-	}
-	passesOn := func(n adminapi.NodeStatus) bool { return n.Node != id && n.Ready && event.Knows(n.Version, "v0.4") }
-	return slices.ContainsFunc(all, passesOn) || !r.Client.Balanced(ctx), nil
-}
-
 func (r *Restart) ask(ctx context.Context, id event.NodeID, what string) error {
 	return r.Client.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(id), what}, Slow: true}, nil)
 }
 
 func (r *Restart) find(ctx context.Context, id event.NodeID) (adminapi.NodeStatus, error) {
-	all, err := Status(ctx, r.Client)
+	all, err := r.Client.Status(ctx)
 	if err != nil {
 		return adminapi.NodeStatus{}, err
 	}
@@ -230,11 +177,8 @@ func Shares(all []adminapi.NodeStatus) map[event.NodeID]int {
 
 // Balance makes the nodes with too many clients send some to the others. say is told of each.
 func Balance(ctx context.Context, c *apiclient.Client, say func(node event.NodeID, step string)) error {
-	all, err := Status(ctx, c)
+	all, err := c.Status(ctx)
 	if err != nil {
-		return err
-	}
-	if err := refuseFirstRelease(all); err != nil {
 		return err
 	}
 	away := Shares(all)

@@ -61,18 +61,6 @@ func TestShares(t *testing.T) {
 	}
 }
 
-// Nodes of version 0.1 do not report that they are ready. That is not the reason to give.
-func TestFirstRelease(t *testing.T) {
-	all := []adminapi.NodeStatus{{Node: "n1", State: adminapi.StateLeader, Version: "0.2.0"}, {Node: "n2", State: adminapi.StateVoter, Version: "0.1.0-dev"}}
-	_, restart := Order(all, nil)
-	_, voters := Named(all, []string{"n1"})
-	for _, err := range []error{restart, voters} {
-		if err == nil || !strings.Contains(err.Error(), "n2 runs version 0.1.0-dev") {
-			t.Error(err)
-		}
-	}
-}
-
 // A node whose /readyz fails stops a restart, unless the restart is the repair. The reason is never a mere warning.
 func TestOrderOfUnreadyNodes(t *testing.T) {
 	const fullDisk = "disk: the data disk is full"
@@ -84,7 +72,6 @@ func TestOrderOfUnreadyNodes(t *testing.T) {
 	}{
 		{adminapi.NodeStatus{Failing: []string{"disk"}, Problems: []string{"clock: off", fullDisk}}, []string{"n3"},
 			"n3 is not ready: " + fullDisk},
-		{adminapi.NodeStatus{Version: "0.3.0", Ready: true, Problems: []string{fullDisk}}, nil, fullDisk},
 		{stopped, []string{"n3"}, "[n3] <nil>"},
 		{stopped, []string{"n2"}, "n3 is not ready"},
 		{stopped, nil, "n3 is not ready"},

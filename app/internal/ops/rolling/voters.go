@@ -27,9 +27,6 @@ func Named(all []adminapi.NodeStatus, names []string) (v Votes, err error) {
 	if len(names)%2 == 0 {
 		return v, errors.New("give an odd number of nodes: a pool with four voters, for example, can lose no more of them than one with three")
 	}
-	if err := refuseFirstRelease(all); err != nil {
-		return v, err
-	}
 	var led bool
 	for i, name := range names {
 		at := slices.IndexFunc(all, func(n adminapi.NodeStatus) bool { return string(n.Node) == name })
@@ -66,7 +63,7 @@ func AwaitCaughtUp(
 ) ([]adminapi.NodeStatus, error) {
 	var announced []event.NodeID
 	for began := time.Now(); ; {
-		all, err := Status(ctx, c)
+		all, err := c.Status(ctx)
 		if err != nil {
 			return nil, err
 		}
