@@ -81,7 +81,7 @@ func TestEveryCommandIsReached(t *testing.T) {
 		tour := tourOfOperations(round)
 		tour.program = probed
 		result := run(t, tour)
-		for _, found := range slices.DeleteFunc(result.findings, isExpected) {
+		for _, found := range result.findings {
 			t.Errorf("%s: %s\n%s\nmake whole REPLAY=%q", found.oracle, found.kind, found.detail, tour)
 		}
 		for _, match := range acceptedCommand.FindAllStringSubmatch(result.serverLogs, -1) {

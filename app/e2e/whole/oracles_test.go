@@ -2,7 +2,6 @@ package whole
 
 import (
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -114,14 +113,13 @@ func (w *world) askUntilSure(o oracle) {
 		o.compare(w, func(kind, format string, args ...any) {
 			found = append(found, finding{oracle: o.name, kind: kind, detail: fmt.Sprintf(format, args...)})
 		})
-		unexpected := slices.IndexFunc(found, isUnexpected)
-		if len(pauses) == 0 || unexpected < 0 {
+		if len(pauses) == 0 || len(found) == 0 {
 			for _, f := range found {
 				w.result.add(f)
 			}
 			return
 		}
-		w.result.counts["asked again, because "+found[unexpected].kind]++
+		w.result.counts["asked again, because "+found[0].kind]++
 		time.Sleep(pauses[0])
 		pauses = pauses[1:]
 		w.awaitBackgroundWork()

@@ -305,9 +305,6 @@ func TestEachOracleHasAPlantedBug(t *testing.T) {
 	}
 	for _, row := range plantedBugs {
 		parsePlan(t, row.steps)
-		if isExpected(finding{kind: row.kind}) {
-			t.Errorf("%s: %q is an expected failure, so it is found without the bug too", row.Name, row.kind)
-		}
 	}
 	planted.Sources(t, append(allPlantedBugs(), commandProbe))
 }
@@ -323,7 +320,7 @@ func TestPlantedBugs(t *testing.T) {
 			t.Parallel()
 			steps := parsePlan(t, row.steps)
 			steps.oracle, steps.program = row.oracle, withBugs
-			if control := run(t, steps); slices.ContainsFunc(control.findings, isUnexpected) {
+			if control := run(t, steps); len(control.findings) > 0 {
 				t.Fatalf("the steps fail without the bug:\n%s%+v", lastSteps(control.trace), control.findings)
 			}
 			steps.env = []string{planted.Variable + "=" + row.Name}

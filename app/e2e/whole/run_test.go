@@ -13,7 +13,7 @@ import (
 // A finding says that answers disagree.
 type finding struct {
 	oracle     string
-	kind       string // a fixed sentence, by which shrinking and the expected failures recognise a fault
+	kind       string // a fixed sentence, by which shrinking recognises a fault
 	detail     string
 	afterSteps int
 }
@@ -50,7 +50,7 @@ func (r *result) summary() string {
 	return fmt.Sprintf("%d steps; %s", len(r.trace), strings.Join(parts, "; "))
 }
 
-// run runs a plan on a new pool. It stops after the first step with an unexpected finding.
+// run runs a plan on a new pool. It stops after the first step with a finding.
 func run(t testing.TB, p plan) *result {
 	r := &result{counts: map[string]int{}}
 	inScope(t, r, func(t testing.TB) {
@@ -58,7 +58,7 @@ func run(t testing.TB, p plan) *result {
 		defer w.keepServerLogs()
 		for _, s := range p.steps {
 			w.perform(s)
-			if slices.ContainsFunc(r.findings, isUnexpected) {
+			if len(r.findings) > 0 {
 				return
 			}
 		}

@@ -28,14 +28,13 @@ import (
 //suite:norace the nodes are processes of their own
 
 var (
-	seedCount   = flag.Int("whole.seeds", 0, "how many seeds TestNewSeeds tries")
-	firstSeed   = flag.Uint64("whole.seed", 0, "the first of these seeds; 0: a random one")
-	stepCount   = flag.Int("whole.steps", 300, "steps of each seed")
-	replayed    = flag.String("whole.replay", "", "steps that TestNewSeeds runs in the place of seeds")
-	shrinkFor   = flag.Duration("whole.shrink", 2*time.Minute, "how long to look for fewer steps after a failure")
-	program     = flag.String("whole.program", "", "another parley to test, such as that of a release")
-	onlyOracle  = flag.String("whole.oracle", "", "the only oracle to ask, which is quicker")
-	reportKnown = flag.Bool("whole.known", false, "also fail for the expected failures")
+	seedCount  = flag.Int("whole.seeds", 0, "how many seeds TestNewSeeds tries")
+	firstSeed  = flag.Uint64("whole.seed", 0, "the first of these seeds; 0: a random one")
+	stepCount  = flag.Int("whole.steps", 300, "steps of each seed")
+	replayed   = flag.String("whole.replay", "", "steps that TestNewSeeds runs in the place of seeds")
+	shrinkFor  = flag.Duration("whole.shrink", 2*time.Minute, "how long to look for fewer steps after a failure")
+	program    = flag.String("whole.program", "", "another parley to test, such as that of a release")
+	onlyOracle = flag.String("whole.oracle", "", "the only oracle to ask, which is quicker")
 )
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
@@ -105,10 +104,6 @@ func runAndReport(t *testing.T, p plan) {
 	result := run(t, p)
 	t.Log(result.summary())
 	for _, found := range result.findings {
-		if isExpected(found) && !*reportKnown {
-			t.Logf("a known fault, which fails no test, shows after %d steps: %s", found.afterSteps, found.kind)
-			continue
-		}
 		if found.oracle == "health" {
 			t.Logf("the last warnings of the nodes:\n%s", lastWarnings(result.serverLogs))
 		}
