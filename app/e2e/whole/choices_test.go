@@ -55,6 +55,7 @@ func (w *world) someMessage(conditions ...func(*message) bool) *message {
 
 func hasAuthorOnline(m *message) bool { return m.author != nil && m.author.browser != nil }
 func hasFile(m *message) bool         { return m.file != nil }
+func isReply(m *message) bool         { return m.isReply }
 
 // withMessage makes an operation on a message, which does nothing while there is no such message.
 func withMessage(run func(*world, *message), conditions ...func(*message) bool) func(*world) {

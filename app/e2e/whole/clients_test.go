@@ -11,18 +11,27 @@ import (
 	"parley/app/e2e/whole/internal/pooltest"
 )
 
+// progress says how far a step has got. It succeeds if it has done something, and has not been held up.
+type progress struct{ hasDone, isHeldUp bool }
+
 // perform runs a step, and then the oracles that look at each step.
-func (w *world) perform(s step) {
-	w.step, w.dice, w.wordCount, w.actor = s, &dice{step: s.number}, 0, nil
+func (w *world) perform(s step) (succeeded bool) {
+	w.step, w.dice, w.wordCount, w.actor, w.progress = s, &dice{step: s.number}, 0, nil, progress{}
+	w.result.steps = append(w.result.steps, s)
 	w.result.trace = append(w.result.trace, s.String()+"\n")
 	w.reconnect()
 	s.operation.run(w)
+	succeeded = w.progress.hasDone && !w.progress.isHeldUp
+	if succeeded {
+		w.result.successes[s.operation]++
+	}
 	w.pool.Settle()
 	w.followGuests()
 	if s.operation.through.changesRights() {
 		w.rightsChanged()
 	}
 	w.ask(afterEachStep)
+	return succeeded
 }
 
 // tracef adds a line to the description of the present step.
@@ -33,14 +42,33 @@ func (w *world) tracef(format string, args ...any) {
 	}
 }
 
+// donef is tracef for something that the operation is meant to do.
+func (w *world) donef(format string, args ...any) {
+	w.progress.hasDone = true
+	w.tracef(format, args...)
+}
+
+// heldUpf is tracef for the reason why the step is no success.
+func (w *world) heldUpf(format string, args ...any) {
+	w.progress.isHeldUp = true
+	w.tracef(format, args...)
+}
+
+// aside runs a part of an operation that does not decide its success, such as a request that is meant to be refused.
+func (w *world) aside(part func()) {
+	before := w.progress
+	part()
+	w.progress = before
+}
+
 // traceOutcome adds a request of an operation to the trace, and counts it.
 func (w *world) traceOutcome(who any, request string, ok bool, answer any) {
 	if ok {
 		w.result.counts["requests done"]++
-		w.tracef("%v: %s", who, request)
+		w.donef("%v: %s", who, request)
 	} else {
 		w.result.counts["requests refused"]++
-		w.tracef("%v: %.150s, refused: %v", who, request, answer)
+		w.heldUpf("%v: %.150s, refused: %v", who, request, answer)
 	}
 }
 

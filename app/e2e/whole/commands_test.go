@@ -23,11 +23,11 @@ const byTheClock = "MarkIndex CommitIndex EndCrossings"
 
 // unreached lists the commands that no operation gives. Each reason ends with the package that tests them.
 var unreached = []struct{ commands, reason string }{
-	{"RaiseFormat FinishUpgrade ConfirmDelivery", "only in a pool of an earlier format: app/e2e/processes"},
-	{"UnbindAccount ConfirmSignIn EndProviderSignIns AcceptGroups", "only with single sign-on: webfront/browser"},
-	{"FollowGroupsClaim", "only with single sign-on: webfront/browser"},
-	{"ResetPassword ReleaseFeed", "only with a mail server: app/internal/node"},
-	{"OweInvitation IssueInvitationLink SettleInvitation NoteMailbox", "only with a mail server: app/e2e/whole/mail"},
+	{"RaiseFormat ConfirmDelivery", "only in a pool of an earlier format: app/e2e/processes"},
+	{"FinishUpgrade", "only in TestRollingUpgradeAndWayBack: app/e2e/whole"},
+	{"AcceptGroups FollowGroupsClaim", "only with groups from the single sign-on provider: webfront/browser"},
+	{"ReleaseFeed", "only for an archive feed by mail: app/internal/node"},
+	{"IssueInvitationLink", "only for a mailed invitation without single sign-on: app/e2e/whole/mail"},
 	{"SubscribePush", "only with a push service: webfront/browser"},
 	{"ChangeFeedHold", "only with WORM storage: webfront/realbrowser"},
 	{"RecordRollback", "only after a loss of events, which changes answers: app/e2e/whole/evidence"},

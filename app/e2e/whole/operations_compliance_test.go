@@ -36,7 +36,7 @@ func crossBarrier(w *world) {
 			continue
 		}
 		if p.browser != nil {
-			w.web(p)("GET /rooms/%s/members", r.id) // the attempt is recorded
+			w.aside(func() { w.web(p)("GET /rooms/%s/members", r.id) }) // the attempt is recorded
 		}
 		const application = `POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`
 		if w.sendWithPreview(application, r.id, p.name, until).OK() {
@@ -120,21 +120,26 @@ func eraseSearches(w *world) {
 // removeWithApproval turns four-eyes approval on for one removal, which is approved or declined.
 func removeWithApproval(w *world, m *message) {
 	admin, approver := w.admin(), w.watched(w.pool.NewAdmin("approver", "administrator"), nil)
+	sendForApproval := func(format string, args ...any) { w.aside(func() { w.send(admin, format, args...) }) }
 	decide := func(request string) bool {
 		waiting := pooltest.Decode[[]struct{ Approval uint64 }](w.t, admin.Do("GET /approvals"))
-		return len(waiting) > 0 && w.send(approver, request, waiting[0].Approval).OK()
+		if len(waiting) == 0 {
+			w.heldUpf("nothing waits for an approval")
+			return false
+		}
+		return w.send(approver, request, waiting[0].Approval).OK()
 	}
 	const approve, decline = "POST /approvals/%d/approve {}", "DELETE /approvals/%d"
 	if !w.send(admin, "POST /approval-rule {}").OK() {
 		return
 	}
 	for _, decision := range []string{decline, approve} {
-		w.send(admin, `POST /rooms/%s/messages/remove?reason=asked {"id":%d,"remove":true}`, m.room.id, m.id)
+		sendForApproval(`POST /rooms/%s/messages/remove?reason=asked {"id":%d,"remove":true}`, m.room.id, m.id)
 		if decide(decision) && decision == approve {
 			m.markErased()
 		}
 	}
-	w.send(admin, "DELETE /approval-rule?reason=done")
+	sendForApproval("DELETE /approval-rule?reason=done")
 	if !decide(approve) {
 		w.t.Fatal("four-eyes approval cannot be turned off")
 	}

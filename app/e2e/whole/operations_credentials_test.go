@@ -17,8 +17,7 @@ func changeCredentials(w *world) {
 	admin, browser := w.admin(), w.watched(w.pool.Browser(nil), nil)
 	admin.Must(`POST /users {"user":%q}`, name)
 	link := pooltest.Decode[struct{ Link string }](w.t, w.send(admin, "POST /users/%s/password-link {}", name)).Link
-	_, secret, _ := strings.Cut(link, "#password=")
-	w.send(browser, `POST /session/link {"link":%q,"password":%q}`, secret, pooltest.Password)
+	w.send(browser, `POST /session/link {"link":%q,"password":%q}`, passwordLinkIn(link), pooltest.Password)
 	w.send(browser, `PATCH /me/profile {"name":"Guest%d","status":"new here"}`, w.step.number)
 	w.send(browser, `POST /me/device-passwords {"name":"phone"}`)
 	w.pool.Browser(nil).SignIn(name, "a wrong password")
@@ -35,7 +34,8 @@ func changeCredentials(w *world) {
 	w.send(w.officer(), "DELETE /self/tokens/%s", pooltest.Decode[token](w.t, own).Token)
 	issued := w.send(admin, `POST /admin-tokens {"admin":%q,"roles":["auditor"],"sha256":"%x"}`,
 		name, sha256.Sum256([]byte(name)))
-	w.send(w.pool.WithToken(pooltest.AdminAPI, name), "DELETE /rooms/%s", w.rooms[0].id) // the refusal is recorded
+	auditor := w.pool.WithToken(pooltest.AdminAPI, name)
+	w.aside(func() { w.send(auditor, "DELETE /rooms/%s", w.rooms[0].id) }) // the refusal is recorded
 	w.send(admin, "DELETE /admin-tokens/%s", pooltest.Decode[token](w.t, issued).Token)
 }
 
@@ -59,7 +59,7 @@ func (w *world) useSecondFactor(user string, browser *pooltest.Client) {
 
 	thief := w.watched(w.pool.Browser(nil), nil)
 	thief.SignIn(user, pooltest.Password)
-	w.send(thief, `POST /session/factor {"code":"000000"}`)
+	w.aside(func() { w.send(thief, `POST /session/factor {"code":"000000"}`) })
 
 	type factors struct{ Factors []struct{ ID string } }
 	if enrolled := pooltest.Decode[factors](w.t, browser.Do("GET /me/factors")).Factors; w.dice.oneIn(2) {

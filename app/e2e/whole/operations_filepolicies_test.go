@@ -31,7 +31,9 @@ func uploadUnderPolicy(w *world) {
 	if _, reply := uploadWith("flag"); reply.OK() {
 		w.checkFileIsFlagged(pooltest.Decode[struct{ File sharedFile }](w.t, reply).File.ID)
 	}
-	unique, reply := uploadWith("block")
+	var unique string
+	var reply pooltest.Reply
+	w.aside(func() { unique, reply = uploadWith("block") })
 	if reply.OK() {
 		w.report(filePolicyOracle, "a policy does not block a file with its term", "%v", reply)
 	}

@@ -70,14 +70,13 @@ func inviteGuest(w *world) {
 	}
 	reply := w.sendWithPreview(`POST /invitations {"list":"Kim %s <%s>","guest":true,"rooms":[%q],"until":%q,`+
 		`"no_mail":true,"domains":[%q]}`, guest.surname, guest.name, r.id, w.someEndDate(), guestDomain)
-	_, link, isInvited := strings.Cut(reply.Text, "#password=")
-	if !isInvited {
-		w.tracef("%+v", pooltest.Decode[adminapi.Invitations](w.t, reply).People)
+	link := passwordLinkIn(reply.Text)
+	if link == "" {
+		w.heldUpf("%+v", pooltest.Decode[adminapi.Invitations](w.t, reply).People)
 		return
 	}
 	guest.removed, r.knownTo[guest] = false, true
 	w.pool.Settle()
-	link, _, _ = strings.Cut(link, `"`)
 	browser := w.watched(w.pool.Browser(w.nodeOf(guest)), guest)
 	browser.Must(`POST /session/link {"link":%q,"password":%q}`, link, pooltest.Password)
 	browser.Must("DELETE /session")
@@ -98,7 +97,7 @@ func withGuest(run func(*world, *person, *room)) func(*world) {
 				return
 			}
 		}
-		inviteGuest(w)
+		w.aside(func() { inviteGuest(w) })
 	}
 }
 

@@ -34,20 +34,22 @@ func inviteAndImport(w *world) {
 		}
 		return users
 	}
-	reply := w.send(w.admin(), `POST /invitations {"list":%q}`, list)
+	reply := w.send(w.admin(), `POST /invitations {"list":%q,"no_mail":true}`, list)
 	if !reply.OK() {
 		return
 	}
 	// A rule may refuse the colleague. A list that is not understood must not end the comparison.
-	if pooltest.Decode[adminapi.Invitations](w.t, reply).People[0].Status == adminapi.InviteeFailed {
+	colleague := pooltest.Decode[adminapi.Invitations](w.t, reply).People[0]
+	if colleague.Status == adminapi.InviteeFailed {
+		w.heldUpf("%+v", colleague)
 		return
 	}
 	invited := admitted()
-	if !w.pool.Run("user", "import", w.writeFile("staff.csv", list)).OK() {
+	if !w.run("user", "import", w.writeFile("staff.csv", list)).OK() {
 		return
 	}
 	if imported := admitted(); !slices.Equal(invited, imported) {
 		w.report(listOracle, otherPeople, "invited: %v; imported: %v", invited, imported)
 	}
-	w.send(w.admin(), `POST /invitations {"list":"","without_password":true}`)
+	w.send(w.admin(), `POST /invitations {"list":"","without_password":true,"no_mail":true}`)
 }

@@ -12,11 +12,14 @@ import (
 )
 
 // pause lets the work happen that nodes do after a second, such as recording what SIP devices have acknowledged.
-func pause(*world) { time.Sleep(1300 * time.Millisecond) }
+func pause(w *world) {
+	time.Sleep(1300 * time.Millisecond)
+	w.donef("a second passes")
+}
 
 func passDays(w *world) {
 	days := pick(w.dice, 1, 1, 2, 3)
-	w.tracef("%d days pass", days)
+	w.donef("%d days pass", days)
 	w.pool.PassDays(days)
 	if len(w.pool.Nodes) > 1 { // a leader takes the new time only when it has read the other clocks again
 		pause(w)
@@ -61,7 +64,7 @@ func (w *world) disconnected(node *pooltest.Node) {
 
 func killNode(w *world) {
 	node := w.someNode()
-	w.tracef("%s is killed", node.ID)
+	w.donef("%s is killed", node.ID)
 	node.Kill()
 	w.disconnected(node)
 	w.pool.Start()
@@ -73,7 +76,7 @@ func chatDuringOutage(w *world) {
 		return
 	}
 	node := w.someNode()
-	w.tracef("%s is killed, and stays down during two posts", node.ID)
+	w.donef("%s is killed, and stays down during two posts", node.ID)
 	node.Kill()
 	w.disconnected(node)
 	w.reconnect()
@@ -84,7 +87,7 @@ func chatDuringOutage(w *world) {
 
 func restartPool(w *world) {
 	for _, node := range w.pool.Nodes {
-		w.tracef("%s restarts", node.ID)
+		w.donef("%s restarts", node.ID)
 		node.Stop()
 		w.disconnected(node)
 		w.pool.Start()
@@ -127,7 +130,7 @@ func rebuildProjections(w *world) {
 // restoreBackup goes on in a pool that is restored from a backup. Its archive begins in a new directory.
 func restoreBackup(w *world) {
 	lost, backup := w.pool, filepath.Join(w.t.TempDir(), "backup")
-	w.tracef("the pool is restored from a backup")
+	w.donef("the pool is restored from a backup")
 	lost.MustRun("backup", "create", backup)
 	w.losePool()
 	w.pool = lost.Restore(backup, "--signing-key", filepath.Join(lost.Dir, "pool.key"))

@@ -53,11 +53,11 @@ func (w *world) prepare(erased map[string]string) {
 	spare := w.spare
 	defer w.watchBackups()()
 	run := func() pooltest.Result {
-		return w.pool.Exec(w.pool.Program, "backup", "restore", spare.backup, "--prepare", spare.prepared)
+		return w.pool.Exec(w.pool.OldestProgram(), "backup", "restore", spare.backup, "--prepare", spare.prepared)
 	}
 	result := run()
 	if result.Code == 1 && spare.preparedTimeline != spare.backupTimeline {
-		w.traceOutcome("the timer", "a preparation after a change of the timeline", false, result)
+		w.tracef("a preparation after a change of the timeline is refused: %v", result)
 		if err := os.RemoveAll(spare.prepared); err != nil {
 			w.t.Fatal(err)
 		}
@@ -95,7 +95,7 @@ func (w *world) restoreFromSpare(old *pooltest.Pool, options ...string) *pooltes
 
 // tryPreparedRestore rehearses beside the running pool. The next run of the timer must work.
 func tryPreparedRestore(w *world) {
-	w.tracef("a trial copy is made from the prepared restore")
+	w.donef("a trial copy is made from the prepared restore")
 	erased := w.backUpBeforeRestore()
 	lifetime := &scope{TB: w.t, result: w.result}
 	defer lifetime.end()
@@ -108,7 +108,7 @@ func tryPreparedRestore(w *world) {
 
 // restorePrepared goes on in a pool that is restored from the prepared directory.
 func restorePrepared(w *world) {
-	w.tracef("the pool is restored from the prepared restore")
+	w.donef("the pool is restored from the prepared restore")
 	w.backUpBeforeRestore()
 	w.losePool()
 	w.pool = w.restoreFromSpare(w.pool)

@@ -78,7 +78,7 @@ func sharedFilesOf(node *pooltest.Node) []string {
 }
 
 func (w *world) recoverOn(survivor *pooltest.Node, lost []*pooltest.Node) {
-	w.tracef("the pool is recovered on %s", survivor.ID)
+	w.donef("the pool is recovered on %s", survivor.ID)
 	for _, node := range lost {
 		node.Kill()
 	}
@@ -106,7 +106,7 @@ func (w *world) postInOldPool(nodes []*pooltest.Node, p *person, r *room) (text 
 	browser.SignIn(p.name, pooltest.Password)
 	text = "only in the old pool " + w.step.String()
 	if !browser.Do(`POST /rooms/%s/posts {"key":"old%d","text":%q}`, r.id, w.step.number, text).OK() {
-		w.result.counts["skipped: messages that an old pool has refused"]++
+		w.heldUpf("the old pool refuses the message")
 		return ""
 	}
 	return text

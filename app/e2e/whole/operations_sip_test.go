@@ -99,7 +99,7 @@ func (w *world) endSignIn(p *person, place string) {
 	if d == nil {
 		return
 	}
-	w.tracef("%s ends; it signs off: %t", d, signsOff)
+	w.donef("%s ends; it signs off: %t", d, signsOff)
 	if signsOff && d.program != softphone {
 		d.SignOut()
 		d.signedOff = true
@@ -112,7 +112,7 @@ func signInDevice(w *world) {
 	p, place := w.someMachine()
 	w.actor = p
 	w.endSignIn(p, place)
-	w.signIn(p, place)
+	w.donef("%s is signed in", w.signIn(p, place))
 }
 
 func hangUp(w *world) { w.endSignIn(w.someMachine()) }
@@ -150,6 +150,21 @@ func messageFromDevice(w *world) {
 	w.writeOn(d, partner, func(text string) int { return d.Message(partner.uri(), text) })
 }
 
+// giveCommand gives an operation's command through a chat client.
+func (w *world) giveCommand(d *device, command string, data *xccos.Data) {
+	reply := d.Try(command, data)
+	w.traceOutcome(d, command, reply != nil && reply.Code == http.StatusOK, reply)
+}
+
+// traceAnswer is traceOutcome for a SIP request, whose answer may be missing.
+func (w *world) traceAnswer(d *device, request string, answer *siptest.Message) {
+	status := 0
+	if answer != nil {
+		status = answer.Status()
+	}
+	w.traceOutcome(d, request, status/100 == 2, status)
+}
+
 func readOnDevice(w *world) {
 	d, r := w.someDevice(), w.someNamedRoom()
 	w.mayCatchUp(d.owner)
@@ -158,14 +173,15 @@ func readOnDevice(w *world) {
 	case d.program == softphone:
 		command := pick(w.dice, "join", "last 3", "leave")
 		d.askedForLast = d.askedForLast || command == "last 3"
-		d.Message(pooltest.RoomAddress(r.id), command)
+		status := d.Message(pooltest.RoomAddress(r.id), command)
+		w.traceOutcome(d, command, status/100 == 2, status)
 	case way == "by id":
-		d.Try(xccos.CmdBCByMsg, historyOf(r, xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}}))
+		w.giveCommand(d, xccos.CmdBCByMsg, historyOf(r, xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}}))
 	case way == "search":
-		d.Try(xccos.CmdBCSearch, historyOf(r, xccos.BCQ{Text: &xccos.TextQuery{Words: commonWord}}))
+		w.giveCommand(d, xccos.CmdBCSearch, historyOf(r, xccos.BCQ{Text: &xccos.TextQuery{Words: commonWord}}))
 	default:
 		d.parted = append(d.parted, r)
-		d.Try(xccos.CmdPart, &xccos.Data{Chans: []xccos.ChanIB{{URI: pooltest.RoomURI(r.id)}}})
+		w.giveCommand(d, xccos.CmdPart, &xccos.Data{Chans: []xccos.ChanIB{{URI: pooltest.RoomURI(r.id)}}})
 	}
 }
 
@@ -174,9 +190,10 @@ func changeDeviceSettings(w *world) {
 	if d.program == softphone {
 		return
 	}
-	w.tracef("%s changes its contacts and settings, and asks for invitations", d)
-	d.ChangeContacts("setContact", "groups", "1", "subscribed", "true", "URI", w.somebody().uri())
-	d.Try(xccos.CmdGetInv, &xccos.Data{Invites: []xccos.Inv{{ID: 1, Domain: pooltest.Domain}}})
+	d.ClearErr()
+	w.traceAnswer(d, "adds a contact",
+		d.ChangeContacts("setContact", "groups", "1", "subscribed", "true", "URI", w.somebody().uri()))
+	w.giveCommand(d, xccos.CmdGetInv, &xccos.Data{Invites: []xccos.Inv{{ID: 1, Domain: pooltest.Domain}}})
 	note := w.newWord(otherText, nil)
 	for _, publication := range []string{
 		`categoryName="roomSetting" version="0" expireType="static"><note>` + note.text + `</note>`,
@@ -188,11 +205,12 @@ func changeDeviceSettings(w *world) {
 	} {
 		self := pooltest.UserAddress(d.owner.name)
 		d.ClearErr()
-		d.Do(siptest.Request{
+		answer := d.Do(siptest.Request{
 			Method: "SERVICE", URI: self, Headers: []string{"Content-Type: application/msrtc-category-publish+xml"},
 			Body: fmt.Appendf(nil, `<publish xmlns="http://schemas.microsoft.com/2006/09/sip/rich-presence">`+
 				`<publications uri=%q><publication instance="1" container="2" %s</publication>`+
 				`</publications></publish>`, self, publication),
 		})
+		w.traceAnswer(d, "publishes "+publication, answer)
 	}
 }

@@ -2,7 +2,8 @@ package whole
 
 import "slices"
 
-// An operation is something that people do with a pool. The pool may refuse it.
+// An operation is something that people do with a pool. The pool may refuse it, but not always: see
+// TestEachOperationSucceeds.
 type operation struct {
 	name    string
 	weight  int // how often it is chosen
@@ -10,6 +11,8 @@ type operation struct {
 	slow    bool // it takes a second or more, so shrinking drops it first
 	run     func(*world)
 }
+
+func (o *operation) String() string { return o.name }
 
 // A clientType says who gives an operation, and how.
 type clientType string
@@ -31,6 +34,12 @@ const frequent = 20
 // operations has a row for everything that a pool can be told. TestEveryCommandIsReached looks for missing rows.
 var operations []*operation
 
+// upgradeOperations are those that only a pool of the previous release has. No seed chooses them by chance.
+var upgradeOperations []*operation
+
+// clusterOperations are the names of the operations that cannot succeed on a single server.
+var clusterOperations = []string{"outage", "drain", "fail-over", "old-pool"}
+
 // The table refers to itself, because some operations run a check, which traces steps.
 func init() {
 	const quick, slow = false, true
@@ -50,6 +59,7 @@ func init() {
 		{"mark-read", 8, webClient, quick, withMessage(markRead)},
 		{"mark-room", 8, webClient, quick, markRoom},
 		{"follow-thread", 5, webClient, quick, withMessage(followThread)},
+		{"read-thread", 10, webClient, quick, withMessage(readThread, isReply)},
 		{"topic-feed", 10, webClient, quick, saveTopicFeed},
 		{"see-topic-feed", 4, webClient, quick, seeTopicFeed},
 		{"catch-up", 6, webClient, quick, withMessage(catchUp)},
@@ -117,6 +127,10 @@ func init() {
 		{"notice", 1, administered, quick, changeNotice},
 		{"objects", 1, administered, quick, createChangeAndRemove},
 		{"credentials", 1, administered, quick, changeCredentials},
+		{"sign-on", 4, administered, quick, signOnUntilEnded},
+		{"sign-on-leaver", 1, administered, slow, signOnAsLeaver},
+		{"mail-invitation", 1, administered, slow, inviteByMail},
+		{"forgot-password", 3, administered, quick, forgetPassword},
 		{"feed", 2, administered, quick, changeFeed},
 
 		{"days", 3, administered, quick, passDays},
@@ -141,13 +155,20 @@ func init() {
 		{"old-pool", 1, administered, slow, keepingAnswers(failOverWithOldPool)},
 
 		{"pause", 4, observer, slow, pause},
-		{"check", 0, observer, slow, (*world).check},
+		{"check", 0, observer, slow, check},
+	}
+	upgradeOperations = []*operation{
+		{"canary", 0, administered, slow, tryCanary},
+		{"upgrade-node", 0, administered, slow, keepingAnswers(upgradeNode)},
+		{"downgrade-node", 0, administered, slow, keepingAnswers(downgradeNode)},
+		{"finish-upgrade", 0, administered, slow, keepingAnswers(finishUpgrade)},
 	}
 }
 
 func operationNamed(name string) *operation {
-	if i := slices.IndexFunc(operations, func(o *operation) bool { return o.name == name }); i >= 0 {
-		return operations[i]
+	all := slices.Concat(operations, upgradeOperations)
+	if i := slices.IndexFunc(all, func(o *operation) bool { return o.name == name }); i >= 0 {
+		return all[i]
 	}
 	return nil
 }

@@ -31,7 +31,11 @@ func post(w *world) {
 }
 
 func reply(w *world, m *message) {
-	w.postIn(m.room, w.somebodyIn(m.room), fmt.Sprintf(`,"reply_to":%d,"thread_only":%t`, m.id, w.dice.oneIn(2)))
+	author := w.somebodyIn(m.room)
+	fields := fmt.Sprintf(`,"reply_to":%d,"thread_only":%t`, m.id, w.dice.oneIn(2))
+	if posted := w.postIn(m.room, author, fields); posted != nil {
+		posted.isReply = true
+	}
 }
 
 func correct(w *world, m *message) {
@@ -203,7 +207,8 @@ func changeProfile(w *world) {
 	p := w.somebody()
 	w.web(p)(`PATCH /me/profile {"status":%q}`, w.newWord(otherText, nil))
 	w.web(p)(`PUT /me/presence {"away":%t}`, w.dice.oneIn(2))
-	p.browser.Send("PUT /me/picture "+w.picture(), "Content-Type", "image/png")
+	reply := p.browser.Send("PUT /me/picture "+w.picture(), "Content-Type", "image/png")
+	w.traceOutcome(p, "PUT /me/picture", reply.OK(), reply)
 }
 
 func signOut(w *world) {

@@ -230,7 +230,7 @@ func compareCountsWithLists(w *world, complain complaint) {
 // that a policy flags.
 func compareComplianceSearch(w *world, complain complaint) {
 	searchAll := func(term string) wordSet {
-		return w.wordsIn(w.officer().Must("GET /messages?filter=%s&all_texts=true", term).Text, messageText)
+		return w.wordsIn(w.officer().Must("GET /messages?filter=%s", term).Text, messageText)
 	}
 	found := searchAll(commonWord)
 	for _, stored := range w.storedMessages().without(found) {

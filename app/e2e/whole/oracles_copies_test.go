@@ -29,7 +29,7 @@ func keepingAnswers(operation func(*world)) func(*world) {
 		w.reconnect()
 		w.awaitBackgroundWork()
 		after := w.answers(start)
-		if slices.ContainsFunc(w.pool.Events(start+1), isAutomaticChange) {
+		if w.wasOvertaken(start) {
 			w.result.counts["skipped: comparisons overtaken by a job"]++
 			return
 		}
@@ -38,6 +38,11 @@ func keepingAnswers(operation func(*world)) func(*world) {
 			w.report("answers", "an answer differs after "+w.step.operation.name, "%s", d)
 		}
 	}
+}
+
+// wasOvertaken reports whether a job has changed answers since an offset.
+func (w *world) wasOvertaken(offset uint64) bool {
+	return slices.ContainsFunc(w.pool.Events(offset+1), isAutomaticChange)
 }
 
 // answers returns what people and administrators are told about the pool, by a name for the query. They include
@@ -62,7 +67,7 @@ func (w *world) answers(offset uint64) map[string]string {
 			}
 		}
 	}
-	complianceSearch := "/messages?all_texts=true&filter=" + commonWord
+	complianceSearch := "/messages?filter=" + commonWord
 	auditLog := fmt.Sprint("/log/events?to=", offset)
 	for _, path := range []string{complianceSearch, auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text

@@ -51,6 +51,7 @@ func (w *world) exportAndVerify(text *word, options ...string) {
 		command = append(command, "--selected-only")
 	}
 	made := w.pool.Run(append(command, "--out", out)...)
+	w.traceOutcome("an administrator", "parley "+strings.Join(command, " "), made.OK(), made)
 	if !made.OK() && !w.storedMessages()[text] {
 		w.result.counts["skipped: culled exports of an erased or lost message"]++
 		return

@@ -18,7 +18,8 @@ import (
 
 // exportCase returns all files of an eDiscovery export as one text.
 func (w *world) exportCase(query string) string {
-	return pooltest.ZipContents(w.t, w.officer().Must("GET /case/zip?version=7&format=jsonl&%s", query).Text, "")
+	export := w.officer().Must("GET /case/zip?%sformat=jsonl&%s", w.ifPrevious("version=7&"), query)
+	return pooltest.ZipContents(w.t, export.Text, "")
 }
 
 // compareExportsWithShown checks that a person's export has every stored message that the person was sent, and no text
@@ -33,8 +34,7 @@ func compareExportsWithShown(w *world, complain complaint) {
 					"%s got %s by %s", p, lacking, p.shown[lacking])
 			}
 		}
-		searched := w.officer().Must("GET /messages?filter=%s&with_rooms=true&all_texts=true&user_uri=%s",
-			commonWord, p.name)
+		searched := w.officer().Must("GET /messages?filter=%s&with_rooms=true&user_uri=%s", commonWord, p.name)
 		if extra := w.wordsIn(searched.Text, messageText).without(exported); len(extra) > 0 {
 			complain("a person's export lacks what the compliance search finds for them", "%s: %v", p, extra)
 		}
@@ -160,7 +160,7 @@ func searchForErasedWords(w *world, complain complaint) {
 	erased := w.erasedWords()
 	places := map[string]string{
 		"the audit log":         w.admin().Must("GET /log/events").Text,
-		"the compliance search": w.officer().Must("GET /messages?filter=%s&all_texts=true", commonWord).Text,
+		"the compliance search": w.officer().Must("GET /messages?filter=%s", commonWord).Text,
 		"an eDiscovery export":  w.exportCase(""),
 		"a data export":         w.admin().Must("GET /data/export").Text,
 	}

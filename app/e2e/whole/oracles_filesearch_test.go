@@ -39,7 +39,7 @@ func compareFileSearchWithDownloads(w *world, complain complaint) {
 		return
 	}
 	anyOf := strings.Join(terms, " OR ")
-	query := url.Values{"file_contents": {"true"}, "all_texts": {"true"}, "filter": {anyOf}}.Encode()
+	query := url.Values{"file_contents": {"true"}, "filter": {anyOf}}.Encode()
 	byTime := w.officer().Must("GET /messages/page?result_size=500&%s", query)
 	byOfficer, stored := w.wordsIn(byTime.Text, fileContent), w.storedMessages()
 	if strings.Contains(byTime.Header.Get("Parley-File-Outcomes"), "waiting") {

@@ -38,6 +38,8 @@ var oracles = []oracle{
 	{noticeOracle, duringOperations, nil},
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},
+	{signOnOracle, duringOperations, nil},
+	{upgradeOracle, duringOperations, nil},
 
 	{"file reading", atChecks, checkAllFilesAreRead},
 	{"who saw this", atChecks, compareReadersWithShown},
@@ -55,15 +57,23 @@ var oracles = []oracle{
 	{"search", atChecks, compareSearchWithHistory},
 	{"interfaces", atChecks, compareInterfaces},
 	{"threads", atChecks, compareThreadsWithHistory},
+	{unreadReplyOracle, atChecks, compareUnreadRepliesWithLists},
 	{"mentions", atChecks, compareMentionsWithHistory},
 	{"topic feeds", atChecks, compareTopicFeedsWithSearch},
 	{newMatchOracle, atChecks, compareNewMatchesWithLists},
 	{"counts", atChecks, compareCountsWithLists},
 	{"compliance search", atChecks, compareComplianceSearch},
 	{fileSearchOracle, atChecks, compareFileSearchWithDownloads},
+	{mailOracle, atChecks, compareMailsWithInvitations},
 	{"erasure", atChecks, searchForErasedWords},
 	{"export and import", atChecks, compareImportedCopy},
 	{"health", atChecks, checkHealth},
+}
+
+// check is the operation that asks the oracles before the end of a plan.
+func check(w *world) {
+	w.donef("the oracles are asked")
+	w.check()
 }
 
 // check waits for the pool's background work, and asks the oracles.

@@ -12,11 +12,13 @@ import (
 
 // A plan is what a run does. It ends with a check by the oracles.
 type plan struct {
-	nodes   int
-	steps   []step
-	oracle  string   // the only one to ask, besides health; empty: all
-	program string   // empty: that of the flag, or else parley as it is built for tests
-	env     []string // of the nodes
+	nodes    int
+	steps    []step
+	retries  int      // of a step that does not succeed
+	oracle   string   // the only one to ask, besides health; empty: all
+	program  string   // empty: that of the flag, or else parley as it is built for tests
+	previous string   // the program of the previous release, with which the pool begins; empty: it begins with program
+	env      []string // of the nodes
 }
 
 // A step is an operation, and a number from which all its choices and words follow.
@@ -55,11 +57,17 @@ func generate(seed uint64, steps int) plan {
 	return p
 }
 
+// fromPrevious is the word of a plan whose pool begins with the previous release.
+const fromPrevious = "from:previous"
+
 // String returns the plan as parsePlan reads it.
 func (p plan) String() string {
 	var words []string
 	if p.nodes != 1 {
 		words = append(words, fmt.Sprint("nodes#", p.nodes))
+	}
+	if p.previous != "" {
+		words = append(words, fromPrevious)
 	}
 	if p.oracle != "" {
 		words = append(words, "only:"+strings.ReplaceAll(p.oracle, " ", "-"))
@@ -76,6 +84,8 @@ func parsePlan(t testing.TB, text string) plan {
 		name, digits, _ := strings.Cut(word, "#")
 		number, err := strconv.ParseUint(digits, 10, 64)
 		switch o := operationNamed(name); {
+		case word == fromPrevious:
+			p.previous = previousProgram()
 		case strings.HasPrefix(word, "only:"):
 			p.oracle = strings.ReplaceAll(strings.TrimPrefix(word, "only:"), "-", " ")
 			if !slices.ContainsFunc(oracles, func(o oracle) bool { return o.name == p.oracle }) {
@@ -91,6 +101,9 @@ func parsePlan(t testing.TB, text string) plan {
 	}
 	return p
 }
+
+// add appends a step, whose number is its place in the plan.
+func (p *plan) add(o *operation) { p.steps = append(p.steps, step{o, uint64(len(p.steps) + 1)}) }
 
 func (p plan) upTo(steps int) plan {
 	p.steps = p.steps[:min(steps, len(p.steps))]

@@ -218,6 +218,50 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { thread.Replies++ }
 			one := ListedThread{`,
 	}},
+	{unreadReplyOracle, threadsMiscount, "post#1 reply#2 reply#3 reply#4", planted.Bug{
+		Name: "a thread counts one unread reply too many", File: "webfront/browser/view/threads.go",
+		Is: "out.From, out.Last = thread.Unread, room.LastMessage",
+		Becomes: `if BUG { out.Unread++ }
+			out.From, out.Last = thread.Unread, room.LastMessage`,
+	}},
+	{unreadReplyOracle, tabMiscounts, "post#1 reply#2 reply#3 reply#4", planted.Bug{
+		Name: "a tab is not told of an unread reply", File: "webfront/browser/pagestream/threads.go",
+		Is: "if roots[id] == 0 ||", Becomes: "if BUG || roots[id] == 0 ||",
+	}},
+	{unreadReplyOracle, markMiscounts, "post#1 reply#2 reply#3 reply#4 read-thread#5 read-thread#6", planted.Bug{
+		Name: "Mark as unread skips the chosen reply", File: "webfront/browser/following.go",
+		Is: "marker := event.ThreadMarker{",
+		Becomes: `if BUG { change.UnreadFrom++ }
+			marker := event.ThreadMarker{`,
+	}},
+	{signOnOracle, signOnOutlivesEnd, "sign-on#1 sign-on#2 sign-on#3", planted.Bug{
+		Name: "a back-channel logout ends nothing", File: "webfront/browser/internal/signin/logout.go",
+		Is: "&& !otherSession {", Becomes: "&& !otherSession && !BUG {",
+	}},
+	{signOnOracle, signOnOutlivesEnd, "sign-on-leaver#1", planted.Bug{
+		Name: "a refused renewal is ignored", File: "webfront/browser/internal/renewal/renewer.go",
+		Is: "end.Reason = event.SignOutProviderRefused",
+		Becomes: `if BUG { return nil, nil }
+			end.Reason = event.SignOutProviderRefused`,
+	}},
+	{mailOracle, invitationIsMislisted, "mail-invitation#1", planted.Bug{
+		Name: "a refused invitation counts as sent", File: "webfront/internal/notify/inviter.go",
+		Is: "m.outcome = event.InvitationRefused",
+		Becomes: `m.outcome = event.InvitationRefused
+			if BUG { m.outcome = event.InvitationSent }`,
+	}},
+	{mailOracle, linkDisagrees, "forgot-password#1", planted.Bug{
+		Name: "nobody gets a password link", File: "webfront/browser/forgot.go",
+		Is: "if !st.MayResetPassword(&u) {", Becomes: "if BUG || !st.MayResetPassword(&u) {",
+	}},
+	{upgradeOracle, wayBackEnds, "from:previous upgrade-node#1 pause#2 finish-upgrade#3", planted.Bug{
+		Name: "the leader finishes an upgrade by itself", File: "app/internal/node/duties/lead.go",
+		Is: "if !a.State().CommandKeyDue(",
+		Becomes: `if BUG {
+				_, _ = a.Submit(ctx, &chat.FinishUpgrade{Members: a.memberIDs(), Format: chat.NewestFormat()})
+			}
+			if !a.State().CommandKeyDue(`,
+	}},
 	{"mentions", "the list of mentions lacks a mention of the history", "post#6", planted.Bug{
 		Name: "the oldest mention of a room is not listed", File: "webfront/browser/mentioned.go",
 		Is:      "for len(candidates[room]) > 0 {",
@@ -279,7 +323,7 @@ var plantedBugs = append([]plantedBug{
 	}},
 	{"health", "a node panics or ends", "post#1", planted.Bug{
 		Name: "a job follows a nil pointer", File: "app/internal/node/duties/clock.go",
-		Is: "case leap != nil &&", Becomes: "case (BUG || leap != nil) &&",
+		Is: "case leap != nil:", Becomes: "case BUG || leap != nil:",
 	}},
 	{"health", "a job fails: disk-growth", "post#1", planted.Bug{
 		Name: "a job writes into a missing directory", File: "app/internal/node/health/growth.go",

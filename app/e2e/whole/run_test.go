@@ -20,9 +20,11 @@ type finding struct {
 
 // A result is what a run has found and done.
 type result struct {
-	findings []finding      // the first one of each kind
-	trace    []string       // for each step, its requests and their answers
-	counts   map[string]int // of what was done, refused, compared and skipped
+	findings  []finding          // the first one of each kind
+	steps     []step             // that have begun
+	trace     []string           // for each step, its requests and their answers
+	counts    map[string]int     // of what was done, refused, compared and skipped
+	successes map[*operation]int // how many steps have succeeded
 
 	serverLogs string
 }
@@ -47,17 +49,44 @@ func (r *result) summary() string {
 	for _, what := range slices.Sorted(maps.Keys(r.counts)) {
 		parts = append(parts, fmt.Sprint(what, ": ", r.counts[what]))
 	}
+	if never := r.withoutSuccess(); len(never) > 0 {
+		parts = append(parts, fmt.Sprint("without a success: ", never))
+	}
 	return fmt.Sprintf("%d steps; %s", len(r.trace), strings.Join(parts, "; "))
 }
 
+// withoutSuccess returns the operations that were tried, and have never succeeded.
+func (r *result) withoutSuccess() (never []*operation) {
+	for _, s := range r.steps {
+		if r.successes[s.operation] == 0 && !slices.Contains(never, s.operation) {
+			never = append(never, s.operation)
+		}
+	}
+	return never
+}
+
+// traceOf returns the trace of the steps of one operation.
+func (r *result) traceOf(o *operation) (trace []string) {
+	for i, s := range r.steps {
+		if s.operation == o {
+			trace = append(trace, r.trace[i])
+		}
+	}
+	return trace
+}
+
 // run runs a plan on a new pool. It stops after the first step with a finding.
-func run(t testing.TB, p plan) *result {
-	r := &result{counts: map[string]int{}}
+func run(t *testing.T, p plan) *result {
+	r := &result{counts: map[string]int{}, successes: map[*operation]int{}}
+	if p.previous != "" && os.Getenv(releasedPrograms) == "" {
+		t.Skipf("these steps need the program of the previous release in $%s", releasedPrograms)
+	}
+	mailbox := newMailbox(t)
 	inScope(t, r, func(t testing.TB) {
-		w := newWorld(t, p, r)
+		w := newWorld(t, p, r, mailbox)
 		defer w.keepServerLogs()
 		for _, s := range p.steps {
-			w.perform(s)
+			w.performUntilSuccess(s)
 			if len(r.findings) > 0 {
 				return
 			}
@@ -65,6 +94,16 @@ func run(t testing.TB, p plan) *result {
 		w.check()
 	})
 	return r
+}
+
+// performUntilSuccess runs a step, and repeats it with other choices as often as the plan allows.
+func (w *world) performUntilSuccess(s step) {
+	for range 1 + w.plan.retries {
+		if succeeded := w.perform(s); succeeded || len(w.result.findings) > 0 {
+			return
+		}
+		s.number += uint64(len(w.plan.steps))
+	}
 }
 
 // keepServerLogs adds the server logs of the present pool to the result.

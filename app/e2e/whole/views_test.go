@@ -24,6 +24,7 @@ type shownMessage struct {
 	Alert, Pinned       bool
 	Hidden, Withdrawn   bool
 	Erased              bool
+	InThread            bool `json:"in_thread"` // the room does not show this reply
 	ByAdmin             bool `json:"by_admin"`
 	Files               []struct{ Name string }
 	Spans               []struct{ Type, Address string }
@@ -75,6 +76,7 @@ type listedThread struct {
 	Root        uint64
 	Replies     int
 	First, Last *shownMessage
+	Followed    followedThread
 }
 
 // A view is what a person finds in the web client.
@@ -171,14 +173,15 @@ func (w *world) wordsOfHistory(v *view, meets func(*shownMessage) bool) wordSet 
 
 func anyMessage(*shownMessage) bool { return true }
 
-// eventsOf decodes the events of a type in a stream of the web client.
-func eventsOf[T any](stream *pooltest.Inbox, eventType string) iter.Seq[T] {
+// eventsOf decodes the events of some types in a stream of the web client.
+func eventsOf[T any](stream *pooltest.Inbox, eventTypes ...string) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for line := range strings.Lines(stream.Text()) {
-			data, hasType := strings.CutPrefix(line, "data: ")
-			hasType = hasType && strings.HasPrefix(data, `{"type":"`+eventType+`"`)
+			data, isData := strings.CutPrefix(line, "data: ")
+			eventType, _, _ := strings.Cut(strings.TrimPrefix(data, `{"type":"`), `"`)
+			isWanted := isData && slices.Contains(eventTypes, eventType)
 			var event T
-			if hasType && json.Unmarshal([]byte(data), &event) == nil && !yield(event) {
+			if isWanted && json.Unmarshal([]byte(data), &event) == nil && !yield(event) {
 				return
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,7 +43,7 @@ func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 // An odd seed runs on one node, and an even seed on three.
 func TestFixedSeeds(t *testing.T) {
 	t.Parallel()
-	runSeeds(t, 2, suite.Size(1, 4), suite.Size(100, 300))
+	runSeeds(t, 2, suite.Size(1, 4), func(seed uint64) plan { return generate(seed, suite.Size(100, 300)) })
 }
 
 // These steps have shown faults that are mended.
@@ -65,15 +66,56 @@ func TestMendedFaults(t *testing.T) {
 	}
 }
 
-// A seed omits some operations, so this test runs each of them, with all oracles. An outage needs more nodes, which
-// TestEveryCommandIsReached has.
-func TestEachOperationOnce(t *testing.T) {
+// A seed omits some operations, and passes if the pool refuses others. So this test repeats each operation until it
+// succeeds, with all oracles.
+func TestEachOperationSucceeds(t *testing.T) {
 	t.Parallel()
-	p := plan{nodes: 1}
-	for i, o := range operations {
-		p.steps = append(p.steps, step{o, uint64(1 + i)})
+	p := plan{nodes: 1, retries: mostRetries}
+	for _, o := range operations {
+		if o.weight > 0 && !slices.Contains(clusterOperations, o.name) {
+			p.add(o)
+		}
 	}
-	runAndReport(t, p)
+	result := runAndReport(t, p)
+	demandSuccess(t, result, result.withoutSuccess()...)
+}
+
+func TestEachClusterOperationSucceeds(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := plan{nodes: 3, retries: mostRetries}
+	for _, name := range clusterOperations {
+		p.add(operationNamed(name))
+	}
+	result := runAndReport(t, p)
+	demandSuccess(t, result, result.withoutSuccess()...)
+}
+
+// mostRetries is enough for an operation that needs luck with its choices.
+const mostRetries = 20
+
+// demandSuccess fails the test if an operation has not succeeded in a run that has come to its end.
+func demandSuccess(t *testing.T, r *result, demanded ...*operation) {
+	for _, o := range demanded {
+		if r.successes[o] == 0 && len(r.findings) == 0 {
+			t.Errorf("the operation %s never succeeds:\n%s", o, lastSteps(r.traceOf(o)))
+		}
+	}
+}
+
+// A cluster and a single server go from the previous release to this version, back, and forward again.
+func TestRollingUpgradeAndWayBack(t *testing.T) {
+	if os.Getenv(releasedPrograms) == "" {
+		t.Skip("needs the program of the previous release: make test-long")
+	}
+	t.Parallel()
+	for _, seed := range []uint64{6, 9} {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			result := runAndReport(t, withUpgrade(generate(seed, suite.Size(30, 100))))
+			demandSuccess(t, result, upgradeOperations...)
+		})
+	}
 }
 
 func TestNewSeeds(t *testing.T) {
@@ -83,26 +125,36 @@ func TestNewSeeds(t *testing.T) {
 	case *seedCount == 0:
 		t.Skip("only with -whole.seeds: make whole")
 	case *firstSeed == 0:
-		runSeeds(t, 1000+rand.Uint64N(1e6), *seedCount, *stepCount)
+		runSeeds(t, 1000+rand.Uint64N(1e6), *seedCount, generateNew)
 	default:
-		runSeeds(t, *firstSeed, *seedCount, *stepCount)
+		runSeeds(t, *firstSeed, *seedCount, generateNew)
 	}
 }
 
-func runSeeds(t *testing.T, first uint64, count, steps int) {
+// generateNew lets every third seed begin with the previous release, if its program is there.
+func generateNew(seed uint64) plan {
+	p := generate(seed, *stepCount)
+	if seed%3 == 0 && os.Getenv(releasedPrograms) != "" {
+		return withUpgrade(p)
+	}
+	return p
+}
+
+func runSeeds(t *testing.T, first uint64, count int, planOf func(seed uint64) plan) {
 	for seed := first; seed < first+uint64(count); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			runAndReport(t, generate(seed, steps))
+			runAndReport(t, planOf(seed))
 		})
 	}
 }
 
 // runAndReport runs a plan. For each kind of finding, it reports the shortest steps that it can find.
-func runAndReport(t *testing.T, p plan) {
+func runAndReport(t *testing.T, p plan) *result {
 	p.oracle = cmp.Or(*onlyOracle, p.oracle)
 	result := run(t, p)
 	t.Log(result.summary())
+	p.steps, p.retries = result.steps, 0 // a replay has the retries as steps
 	for _, found := range result.findings {
 		if found.oracle == "health" {
 			t.Logf("the last warnings of the nodes:\n%s", lastWarnings(result.serverLogs))
@@ -124,6 +176,7 @@ func runAndReport(t *testing.T, p plan) {
 			t.Name(), found.oracle, found.afterSteps, found.kind, found.detail, len(shortest.steps), shortest,
 			lastSteps(trace[:min(len(trace), len(shortest.steps))]))
 	}
+	return result
 }
 
 // lastSteps returns the end of a trace, which is all of it if shrinking has succeeded.

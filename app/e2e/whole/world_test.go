@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/compliance/adaptertest"
+	"parley/internal/testutil/oidcmock"
 )
 
 // A world is a pool, and what the test remembers of its own steps: who exists, what was written, and what each client
@@ -19,6 +21,9 @@ type world struct {
 	pool   *pooltest.Pool
 	plan   plan
 	result *result
+
+	provider *oidcmock.Provider
+	mailbox  *adaptertest.Mailbox // gets all mails of the pool
 
 	officerToken string
 	categories   []string
@@ -40,6 +45,7 @@ type world struct {
 	dice      *dice
 	actor     *person // whose client acts in this step
 	wordCount int     // in this step
+	progress  progress
 
 	rights       map[right]bool    // what `room why` has answered since the last change of rights
 	views        map[*person]*view // as of the present check
@@ -57,6 +63,8 @@ type person struct {
 	surname  string // is in no address
 	disabled bool
 	removed  bool
+
+	passwordMails int // that the person has asked for
 
 	browser       *pooltest.Client // nil: signed out
 	formerBrowser *pooltest.Client // the last one, even if it is signed out
@@ -104,6 +112,7 @@ type message struct {
 	id        uint64  // of the first version
 	latest    uint64  // of the newest version
 	versions  []*word
+	isReply   bool
 	withdrawn bool
 	file      *sharedFile
 }
@@ -152,13 +161,20 @@ var wordPattern = regexp.MustCompile(`zq\d+[a-z]x`)
 
 var groups = []string{"East", "West"}
 
-func newWorld(t testing.TB, p plan, r *result) *world {
-	options := pooltest.Options{Nodes: p.nodes, Program: cmp.Or(p.program, *program), Config: pooltest.Config{
+func newWorld(t testing.TB, p plan, r *result, mailbox *adaptertest.Mailbox) *world {
+	config := pooltest.Config{
 		"retention.every": "1s", "raft.replace_voter_after": "0s", "sign_in_lifetime": "9600h",
 		"limits.posts_per_minute": 0, "limits.reads_per_minute": 0, "limits.changes_per_minute": 0,
-	}, Env: p.env}
+		"oidc.renew_every": "1s", "mail.missed_after": "2s",
+	}
+	provider := oidcmock.Start(t)
+	maps.Copy(config, pooltest.ProviderConfig(t, provider))
+	maps.Copy(config, pooltest.MailConfig(mailbox.Addr))
+	options := pooltest.Options{
+		Nodes: p.nodes, Program: cmp.Or(p.program, *program), Previous: p.previous, Config: config, Env: p.env,
+	}
 	w := &world{
-		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
+		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice), provider: provider, mailbox: mailbox,
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
 		matters: map[string]*matter{}, categories: []string{"Office", "Trading"},
 		windows: map[string]*room{}, custodians: map[string]*person{},
@@ -179,7 +195,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	w.createRoom(admin.Must, "Trading", "closed", ann, bob, cat)
 	w.createRoom(admin.Must, "Office", "secret", bob, cat)
 
-	admin.Must(`POST /users {"user":"officer","password":%q}`, pooltest.Password)
+	admin.Must(`POST /users {"user":"officer","email":"officer@%s","password":%q}`, mailDomain, pooltest.Password)
 	admin.Must(`PATCH /admins/%s {"roles":{"set":["compliance-officer","reviewer"]}}`, officerAddress)
 	w.officerToken = strings.TrimPrefix(w.pool.NewAdmin(officerAddress).Authorization, "Bearer ")
 	w.addFeed("jsonl")
@@ -198,7 +214,8 @@ func (w *world) addPerson(id, surname string) *person {
 }
 
 func accountOf(p *person) string {
-	return fmt.Sprintf(`{"user":%q,"display_name":"Kim %s","password":%q}`, p.name, p.surname, pooltest.Password)
+	return fmt.Sprintf(`{"user":%q,"display_name":"Kim %s","email":%q,"password":%q}`,
+		p.name, p.surname, p.mailAddress(), pooltest.Password)
 }
 
 // A sender formats and sends a request.

@@ -43,10 +43,7 @@ func TestInvitationsOutlastARateLimitAndTheLeader(t *testing.T) {
 		}
 		return ""
 	}
-	pool := pooltest.New(t, pooltest.Options{Nodes: 3, Config: pooltest.Config{
-		"mail_servers": []map[string]any{{"name": "relay", "address": relay.Addr, "no_tls": true}},
-		"mail.server":  "relay", "mail.from": "chat@" + pooltest.Domain,
-	}})
+	pool := pooltest.New(t, pooltest.Options{Nodes: 3, Config: pooltest.MailConfig(relay.Addr)})
 	arguments := []string{"user", "invite"}
 	for i := range people {
 		arguments = append(arguments, fmt.Sprintf("p%03d@%s", i, pooltest.Domain))
@@ -98,10 +95,7 @@ func TestInvitationsOutlastARateLimitAndTheLeader(t *testing.T) {
 
 func TestAGuestsInvitationSaysWhenTheAccessEnds(t *testing.T) {
 	relay := adaptertest.NewMailbox(t)
-	pool := pooltest.New(t, pooltest.Options{Config: pooltest.Config{
-		"mail_servers": []map[string]any{{"name": "relay", "address": relay.Addr, "no_tls": true}},
-		"mail.server":  "relay", "mail.from": "chat@" + pooltest.Domain,
-	}})
+	pool := pooltest.New(t, pooltest.Options{Config: pooltest.MailConfig(relay.Addr)})
 	pool.MustRun("category", "new", "Clients", "--guests")
 	pool.MustRun("room", "new", "Deal", "--category", "Clients")
 	pool.MustRun("user", "invite", "--guest", "--room", "Deal", "--until", "2199-06-30T12:00:00Z", "gina@client.test")

@@ -39,10 +39,10 @@ func (p *Pool) MustRun(arguments ...string) Result {
 	return result
 }
 
-// Verify runs parley-verify on a proof, with the pool's public key.
+// Verify runs the newest parley-verify on a proof, with the pool's public key.
 func (p *Pool) Verify(proof string, options ...string) Result {
 	p.t.Helper()
-	verifier := filepath.Join(filepath.Dir(p.Program), "parley-verify")
+	verifier := filepath.Join(filepath.Dir(p.NewestProgram()), "parley-verify")
 	return p.Exec(verifier, append(append([]string{"--key", filepath.Join(p.Dir, "pool.vkey")}, options...), proof)...)
 }
 

@@ -235,12 +235,12 @@ func (c *Client) open(ctx context.Context, request string, headers ...string) (*
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	client := http.Client{
-		Transport: c.pool.transport, Jar: c.Cookies,
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
+	client := http.Client{Transport: c.pool.transport, Jar: c.Cookies, CheckRedirect: keepRedirect}
 	return client.Do(r)
 }
+
+// keepRedirect makes a redirect the answer to a request.
+func keepRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // Listen opens a stream, which stays open until the test ends or its Inbox is closed. Like Send, it repeats the request
 // after status 503. If the stream does not open, Observe gets the reply, and the Inbox has its text and has ended.

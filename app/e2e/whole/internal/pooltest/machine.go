@@ -7,7 +7,7 @@ import "strings"
 func (n *Node) MustRun(arguments ...string) Result {
 	t := n.pool.t
 	t.Helper()
-	result := n.pool.Exec(n.pool.Program, append([]string{"--config", n.configFile()}, arguments...)...)
+	result := n.pool.Exec(n.Program, append([]string{"--config", n.configFile()}, arguments...)...)
 	if !result.OK() {
 		t.Fatalf("parley %s, on %s: %v", strings.Join(arguments, " "), n.ID, result)
 	}

@@ -22,6 +22,7 @@ type Node struct {
 	ID              string
 	Dir, Data       string
 	SIP, HTTPS, Ops string // addresses
+	Program         string // which is installed on its machine
 
 	pool    *Pool
 	process *os.Process   // nil: the test has not started it, or has ended it
@@ -31,6 +32,7 @@ type Node struct {
 func newNode(p *Pool, number, firstPort int) *Node {
 	address := func(service int) string { return fmt.Sprint("127.0.0.1:", firstPort+service) }
 	n := &Node{ID: fmt.Sprint("n", number), SIP: address(0), HTTPS: address(2), Ops: address(4), pool: p}
+	n.Program = p.Program
 	n.Dir = filepath.Join(p.Dir, n.ID)
 	n.Data = filepath.Join(n.Dir, "data")
 	p.t.Cleanup(func() {
@@ -91,7 +93,7 @@ func (n *Node) Start(options ...string) {
 		t.Fatal(err)
 	}
 	defer serverLog.Close()
-	command := exec.Command(n.pool.Program, append([]string{"serve", "--config", n.configFile()}, options...)...)
+	command := exec.Command(n.Program, append([]string{"serve", "--config", n.configFile()}, options...)...)
 	command.Stderr = serverLog
 	command.Env = slices.Concat(os.Environ(), n.pool.options.Env, []string{n.pool.clock.variable()})
 	endWithTest(command)

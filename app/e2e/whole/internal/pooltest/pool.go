@@ -46,6 +46,10 @@ type Options struct {
 	Config  Config // for all nodes
 	Program string // empty: parley, built from this source. parley-verify must be beside it
 
+	// Previous, unless empty, is the program of the previous release, for an upgrade to Program. It creates the pool,
+	// and the nodes and commands begin with it.
+	Previous string
+
 	Env           []string // further environment variables of the nodes and commands, as NAME=value
 	ExpectsPanics bool     // the test checks itself which nodes panic or end
 }
@@ -64,7 +68,7 @@ type shared struct {
 	Dir     string
 	Nodes   []*Node
 	Token   string // of the administrator in the nodes' configuration
-	Program string
+	Program string // of the commands
 	Created string // what the command that made the pool has printed
 
 	options   Options
@@ -85,17 +89,35 @@ func New(t testing.TB, options Options) *Pool {
 	return p
 }
 
-// Restore prepares a new pool from a backup, with the size, the options and the clock of p. arguments are further
-// options of `parley backup restore`.
+// Restore prepares a new pool from a backup, with the size, the options, the programs and the clock of p. arguments are
+// further options of `parley backup restore`.
 func (p *Pool) Restore(backup string, arguments ...string) *Pool {
 	p.t.Helper()
-	return prepare(p.t, p.options, p.clock, append([]string{"backup", "restore", backup}, arguments...))
+	restored := prepare(p.t, p.options, p.clock, append([]string{"backup", "restore", backup}, arguments...))
+	restored.Program = p.Program
+	for i, node := range restored.Nodes {
+		node.Program = p.Nodes[i].Program
+	}
+	return restored
 }
 
-// Another starts an empty pool of one node, with the program, the environment and the clock of p. It ends with t.
+// NewestProgram returns Options.Program.
+func (p *Pool) NewestProgram() string { return p.options.Program }
+
+// OldestProgram returns the oldest program that opens the pool's data. A restore by it keeps the pool's format.
+func (p *Pool) OldestProgram() string { return cmp.Or(p.options.Previous, p.options.Program) }
+
+// ForgetPrevious is for a test that has finished the upgrade. Commands and restores then use the newest program.
+func (p *Pool) ForgetPrevious() {
+	p.options.Previous = ""
+	p.Program = p.options.Program
+}
+
+// Another starts an empty pool of one node, with the newest program, the environment and the clock of p. It ends
+// with t.
 func (p *Pool) Another(t testing.TB) *Pool {
 	t.Helper()
-	options := Options{Program: p.Program, Env: p.options.Env}
+	options := Options{Program: p.NewestProgram(), Env: p.options.Env}
 	other := prepare(t, options, p.clock, []string{"pool", "init", "--domain", Domain})
 	other.Start()
 	return other
@@ -106,9 +128,8 @@ func prepare(t testing.TB, options Options, clock *clock, create []string) *Pool
 	if options.Program == "" {
 		options.Program = binaries.Parley(t)
 	}
-	p := &Pool{t: t, shared: &shared{
-		Dir: filepath.Join(t.TempDir(), "pool"), Program: options.Program, options: options, clock: clock,
-	}}
+	p := &Pool{t: t, shared: &shared{Dir: filepath.Join(t.TempDir(), "pool"), options: options, clock: clock}}
+	p.Program = p.OldestProgram()
 	size, basePort := cmp.Or(options.Nodes, 1), reservePorts(t)
 	create = append(create, "--nodes", strconv.Itoa(size), "--base-port", strconv.Itoa(basePort))
 	p.Created = p.MustRun(create...).Stdout

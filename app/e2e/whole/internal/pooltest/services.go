@@ -72,3 +72,11 @@ func writeSecret(t testing.TB, content []byte) (file string) {
 	}
 	return file
 }
+
+// MailConfig returns the configuration for mails to users through the SMTP server at an address.
+func MailConfig(address string) Config {
+	return Config{
+		"mail_servers": []map[string]any{{"name": "relay", "address": address, "no_tls": true}},
+		"mail.server":  "relay", "mail.from": "chat@" + Domain,
+	}
+}
