@@ -156,41 +156,28 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	}
 }
 
-// trust says which requests of a client that has registered with Digest need no credentials. Clients that were written
-// for earlier versions answer a challenge only when they register.
-type trust uint8
-
-const (
-	trustNone trust = iota
-	trustTag        // those with the From tag of the REGISTER, which others know as little as the tags of a dialog
-	trustEpid       // those with its epid: in Microsoft's dialect nothing but REGISTER is challenged
-)
-
-// trustOf returns the trust that a proven REGISTER earns.
-func (c *client) trustOf(m *flow.Message) trust {
+// earnsTrust reports whether a REGISTER that Digest has proven also proves the client's later requests. In Microsoft's
+// dialect, nothing but REGISTER is challenged.
+func (c *client) earnsTrust(m *flow.Message) bool {
 	switch {
 	case c.signin.Scheme() != signin.Digest || c.overUDP():
-		return trustNone
-	case c.front.cfg.ChallengeEveryRequest || c.signin.DevicePassword() != "": // no earlier program has one
-		return trustNone
+		return false
+	case c.front.cfg.ChallengeEveryRequest || c.signin.DevicePassword() != "":
+		return false
 	case c.front.isProxy(c.signin.Source): // it may be a relay that adds no Via
-		return trustNone
-	case c.mark.epid != "" && supports(m, "gruu-10"):
-		return trustEpid
-	case c.mark.tag != "":
-		return trustTag
+		return false
 	}
-	return trustNone
+	return c.mark.epid != "" && supports(m, "gruu-10")
 }
 
 // trusted reports whether a request outside a dialog needs no credentials. Nothing on the connection may ever have
 // pointed to a proxy or a second device.
 func (c *client) trusted(m *flow.Message) bool {
-	if c.trust == trustNone || c.shared() || m.Is("REGISTER") || c.signer() != nil {
+	if !c.hasTrust || c.shared() || m.Is("REGISTER") || c.signer() != nil {
 		return false
 	}
 	k := markOf(m)
-	return k.way == c.mark.way && k.epid == c.mark.epid && (c.trust == trustEpid || k.tag == c.mark.tag)
+	return k.way == c.mark.way && k.epid == c.mark.epid
 }
 
 // admit finds the user who sent a request outside a dialog. If the request is not accepted, it answers it and returns "".

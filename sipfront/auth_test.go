@@ -177,9 +177,17 @@ func TestOtherNames(t *testing.T) {
 			w.send("%s", register(2, digestOf(w.want(401), "SHA-256", "REGISTER", "sip:contoso.test", "00000001")))
 		}
 		w.want(200)
-		w.send("%s", request("SUBSCRIBE", "sip:bob@contoso.test", 1, "", "Event: vnd-microsoft-roaming-self"))
+		credentials := func(method, uri string) []string {
+			if policy == nil {
+				return nil
+			}
+			w.send("%s", request(method, uri, 1, "", "Event: vnd-microsoft-roaming-self"))
+			return []string{digestOf(w.want(401), "SHA-256", method, uri, "00000001")}
+		}
+		lines := append(credentials("SUBSCRIBE", bobURI), "Event: vnd-microsoft-roaming-self")
+		w.send("%s", request("SUBSCRIBE", bobURI, 1, "", lines...))
 		w.want(403)
-		to := w.open()
+		to := w.open(credentials("INVITE", poolURI)...)
 		as := func(r, user string) string { return change(r, "From", "From: <sip:"+user+"@contoso.test>;tag=t2") }
 		if policy != nil {
 			w.send("%s", as(request("INVITE", poolURI, 1, ""), "bob"))

@@ -336,28 +336,22 @@ func TestRefusedUploadNamesTheLinkOfTheRoom(t *testing.T) {
 	}
 }
 
-// serveInFormat starts a pool with direct conversations whose upgrade is not finished.
+// serveInFormat starts a pool with direct conversations that writes the log of an earlier release.
 func serveInFormat(t *testing.T, format string) *server {
-	p := formed(t, true)
-	p.must(&chat.StartNode{Version: "0.7.0"})
-	p.gate.Lock()
-	raised := event.Draft{Meta: event.Meta{By: admin.By}, Event: &event.FormatRaised{Format: format}}
-	p.commit(p.own.At(), []event.Draft{raised})
-	p.st.Store(p.own.Clone())
-	p.gate.Unlock()
-	return allowDirect(p.serve(node, nil), true)
+	return allowDirect(formedIn(t, format).serve(node, nil), true)
 }
 
 func TestPositionsOfFormat05AreCarriedOver(t *testing.T) {
 	s := serveInFormat(t, event.Format05)
-	phone, room := s.messenger("dave", "phone", ""), s.conversation("bob", "dave")
-	phone.write(lobbyAddress, "hello")
+	room := s.conversation("bob", "dave")
+	s.writeByWeb("dave", s.id(lobby), "hello")
+	follow := event.Setting{Category: "sipRoom", Instance: 0x4000, Content: string(s.id(lobby)) + " " + lobbyAddress}
+	s.byWeb("dave", &chat.PublishSetting{Setting: follow})
 	s.writeByWeb("bob", room, "received")
-	phone.expect(addressOf("bob"), "received")
-	s.ofKind(event.KindDelivered).Await(1)
-	phone.conn.Close()
-	s.awaitAbsence()
-	s.ofKind(event.KindReceived).Already(0)
+	delivered := &event.Delivered{Endpoint: "phone", ForRoom: room, UpTo: 1}
+	s.gate.Lock()
+	s.commit(s.own.At(), []event.Draft{{Meta: event.Meta{By: principal("dave"), Node: node}, Event: delivered}})
+	s.gate.Unlock()
 
 	s.must(&chat.FinishUpgrade{Members: []event.NodeID{node}, Format: chat.NewestFormat()})
 	s.writeByWeb("bob", room, "missed")

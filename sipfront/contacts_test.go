@@ -96,16 +96,11 @@ func TestRefusedContactIsExplained(t *testing.T) {
 		full.Contacts = append(full.Contacts, event.Contact{Address: event.UserPrincipal(fmt.Sprint(i, "@a.test"))})
 	}
 	s.asAlice(&chatcmd.ChangeContacts{Change: full})
-	addBob := func(s *server, status int, reason string) {
-		t.Helper()
-		const request = `<Envelope><Body><setContact><URI>` + bobURI + `</URI></setContact></Body></Envelope>`
-		pidgin := s.messenger("alice", "e1", "Purple/2.14 Sipe/1.25.0")
-		answer := pidgin.ask("SERVICE", addressOf("alice"), request, "Content-Type: application/SOAP+xml")
-		wantBody(t, answer, status, reason)
-		pidgin.expect(bobURI, "…could not save this contact: …"+reason+"…")
-	}
-	addBob(s, 413, "at most 250 contacts")
-	addBob(formed(t, true).serve(node, nil), 501, "parley pool upgrade finish")
+	const request = `<Envelope><Body><setContact><URI>` + bobURI + `</URI></setContact></Body></Envelope>`
+	pidgin := s.messenger("alice", "e1", "Purple/2.14 Sipe/1.25.0")
+	answer := pidgin.ask("SERVICE", addressOf("alice"), request, "Content-Type: application/SOAP+xml")
+	wantBody(t, answer, 413, "at most 250 contacts")
+	pidgin.expect(bobURI, "…could not save this contact: …at most 250 contacts…")
 }
 
 func TestSoftphonesRenewPresenceEveryTenMinutes(t *testing.T) {
@@ -162,13 +157,6 @@ func TestCalendarDataIsKept(t *testing.T) {
 			t.Errorf("%s", m)
 		}
 	}
-}
-
-func TestContactsAndStatusWaitForTheUpgrade(t *testing.T) {
-	a := formed(t, true).serve(node, nil).client("alice")
-	wantBody(t, a.ChangeContacts("setContact", "URI", bobURI), 501, "parley pool upgrade finish")
-	wantBody(t, publishCategories(a, stateOf("userState", 6500)), 501, "parley pool upgrade finish")
-	wantBody(t, publishCategories(a, stateOf("userState", 3500)), 200)
 }
 
 func TestPublishedStatusReachesWatchers(t *testing.T) {

@@ -32,6 +32,14 @@ func (w *wire) device(name string, port int) *device {
 		contact: fmt.Sprintf("<sip:%s@127.0.0.1:%d>", name, port)}
 }
 
+// microsoftDevice is device for a client that speaks Microsoft's dialect.
+func (w *wire) microsoftDevice(name string, port int) *device {
+	d := w.device(name, port)
+	d.from += ";epid=" + name
+	d.more = []string{"Supported: gruu-10"}
+	return d
+}
+
 // wish is a request. With a To it belongs to the device's dialog.
 type wish struct {
 	method, uri, to, body string
@@ -133,17 +141,30 @@ func challengedWithUDP(c *sipfront.Config) {
 func TestSecondDevice(t *testing.T) {
 	s := serve(t, challenged)
 	same := func(*device) {}
+	microsoft := func(d *device) { // only this dialect is trusted after a registration
+		d.from += ";epid=e"
+		d.more = append(d.more, "Supported: gruu-10")
+	}
+	withLine := func(line string) func(*device) {
+		return func(d *device) {
+			d.more = []string{line}
+			microsoft(d)
+		}
+	}
 	for name, c := range map[string]struct{ both, second func(*device) }{
-		"second Via":   {func(d *device) { d.via = "SIP/2.0/TCP 127.0.0.1:9;branch=z9hG4bKp, " + d.via }, same},
-		"Via line":     {func(d *device) { d.more = []string{"Via: SIP/2.0/TCP 127.0.0.1:9"} }, same},
-		"Path":         {func(d *device) { d.more = []string{"Path: <sip:127.0.0.1:9;lr>"} }, same},
-		"Record-Route": {func(d *device) { d.more = []string{"Record-Route: <sip:127.0.0.1:9;lr>"} }, same},
+		"second Via": {func(d *device) {
+			d.via = "SIP/2.0/TCP 127.0.0.1:9;branch=z9hG4bKp, " + d.via
+			microsoft(d)
+		}, same},
+		"Via line":     {withLine("Via: SIP/2.0/TCP 127.0.0.1:9"), same},
+		"Path":         {withLine("Path: <sip:127.0.0.1:9;lr>"), same},
+		"Record-Route": {withLine("Record-Route: <sip:127.0.0.1:9;lr>"), same},
 		"other tag":    {same, func(d *device) { d.from += "x" }},
-		"other Via":    {same, func(d *device) { d.via += "1" }},
-		"other epid":   {func(d *device) { d.from += ";epid=e"; d.more = []string{"Supported: gruu-10"} }, func(d *device) { d.from += "2" }},
+		"other Via":    {microsoft, func(d *device) { d.via += "1" }},
+		"other epid":   {microsoft, func(d *device) { d.from += "2" }},
 		"same epid and instance": {func(d *device) { d.from += ";epid=e"; d.contact += `;+sip.instance="<urn:uuid:1>"` },
 			func(d *device) { d.from = strings.Replace(d.from, "tag=", "tag=x", 1) }},
-		"another user was there": {same, func(d *device) {
+		"another user was there": {microsoft, func(d *device) {
 			bob := *d
 			bob.from = "<sip:bob@contoso.test>;tag=b"
 			bob.challenged([]wish{inviting})
@@ -171,22 +192,19 @@ func TestSecondDevice(t *testing.T) {
 	}
 }
 
-// A client that is alone on its connection and has registered is not challenged again.
+// A client that is alone on its connection and has registered is challenged again, unless it has Microsoft's dialect.
 func TestDirectDevice(t *testing.T) {
 	s := serve(t, challenged)
-	for _, microsoft := range []bool{false, true} {
-		d := s.wire().device("desk", 5001)
-		if microsoft {
-			d.from, d.more = d.from+";epid=e", []string{"Supported: gruu-10"}
-		}
-		d.do(enrolling)
-		if microsoft {
-			d.from = strings.Replace(d.from, "tag=", "tag=x", 1)
-		}
-		for _, a := range outside[1:] {
-			if m := d.try(a); m.Status() != 200 {
-				t.Errorf("%s from %s: %s", a.method, d.from, m.Start)
-			}
+	ordinary := s.wire().device("desk", 5001)
+	ordinary.do(enrolling)
+	ordinary.challenged(outside)
+
+	d := s.wire().microsoftDevice("desk", 5001)
+	d.do(enrolling)
+	d.from = strings.Replace(d.from, "tag=", "tag=x", 1)
+	for _, a := range outside[1:] {
+		if m := d.try(a); m.Status() != 200 {
+			t.Errorf("%s from %s: %s", a.method, d.from, m.Start)
 		}
 	}
 }

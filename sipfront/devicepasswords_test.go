@@ -112,10 +112,10 @@ func TestNoRequestWithoutCredentials(t *testing.T) {
 		proxies                      []netip.Prefix
 		want                         int
 	}{
-		"a program of an earlier release": {want: 200},
-		"challenge_every_request":         {challengeAll: true, want: 401},
-		"sip.proxies":                     {proxies: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, want: 401},
-		"a device password":               {devicePassword: true, want: 401},
+		"by default":              {want: 200},
+		"challenge_every_request": {challengeAll: true, want: 401},
+		"sip.proxies":             {proxies: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, want: 401},
+		"a device password":       {devicePassword: true, want: 401},
 	} {
 		log := &transcript{t: t}
 		s := signed(t, func(config *sipfront.Config) {
@@ -127,7 +127,7 @@ func TestNoRequestWithoutCredentials(t *testing.T) {
 			s.issueDevicePassword("alice", event.DoorPage, "parley")
 			s.must(&chatcmd.SetDeviceRule{Required: true})
 		}
-		desk := s.wire().device("desk", 5001)
+		desk := s.wire().microsoftDevice("desk", 5001)
 		desk.do(enrolling)
 		if got := desk.try(writing("help")).Status(); got != c.want {
 			t.Errorf("%s: a request without credentials gets %d, want %d", name, got, c.want)

@@ -566,19 +566,3 @@ func TestDirectMessagesOnASharedConnection(t *testing.T) {
 	alice.reply(m, 200)
 	s.awaitDelivery("alice", room, 1)
 }
-
-// Until the upgrade is finished, messages are delivered live, and nothing new is stored.
-func TestDirectMessagesBeforeTheUpgrade(t *testing.T) {
-	p := formed(t, true)
-	p.must(&chat.StartNode{Version: "0.5.0"})
-	p.must(&chat.RaiseFormat{Members: []event.NodeID{node}})
-	s := allowDirect(p.serve(node, nil), true)
-	room := s.conversation("bob", "alice")
-	s.writeByWeb("bob", room, "missed")
-	phone := s.messenger("alice", "phone", "")
-	s.writeByWeb("bob", room, "one", "two")
-	phone.expect(addressOf("bob"), "one", "two")
-	if s.State().Uses(event.Format05) || len(s.ofKind(event.KindDelivered).Now()) > 0 {
-		t.Error("the pool has written the new format")
-	}
-}

@@ -47,10 +47,9 @@ import (
 
 // Keys of log attributes.
 const (
-	keyListener = "listener"
-	keyPeer     = "peer"
-	keyReason   = "reason"
-	keyError    = "error"
+	keyPeer   = "peer"
+	keyReason = "reason"
+	keyError  = "error"
 )
 
 // Front is the SIP server of one node.

@@ -42,8 +42,7 @@ func TestNegotiate(t *testing.T) {
 		if m := host.try(negotiate); m.Status() != 501 {
 			t.Errorf("%s", m)
 		}
-		d := w.device("desk", 5001)
-		d.from += ";epid=desk"
+		d := w.microsoftDevice("desk", 5001)
 		d.do(enrolling)
 		if m := d.try(inviting); m.Status() != 200 {
 			t.Errorf("after a NEGOTIATE from %s: %s", from, m)

@@ -21,6 +21,7 @@ import (
 	"parley/projections/chat/match"
 	"parley/projections/chat/passwords"
 	"parley/projections/history"
+	"parley/projections/projectionstest"
 	"parley/sipfront"
 	"parley/sipfront/commands"
 	"parley/sipfront/siptest"
@@ -41,6 +42,8 @@ var (
 
 // pool is a Backend with one sequencer goroutine and the real rules. Every event is encoded and decoded as in the log.
 type pool struct {
+	format string // in which it was formed
+
 	t     testing.TB
 	queue chan queued
 	st    atomic.Pointer[chat.State]
@@ -75,16 +78,17 @@ type queued struct {
 
 var admin = chat.Origin{By: "admin:test", Node: node, Trusted: true}
 
-func newPool(t testing.TB) *pool { return formed(t, false) }
+func newPool(t testing.TB) *pool { return formedIn(t, event.NewestFormat) }
 
-// formed returns a pool that writes the newest format, or the one before 0.3.
-func formed(t testing.TB, before03 bool) *pool {
+// formedIn returns a pool that writes a format: see projectionstest.DecideIn.
+func formedIn(t testing.TB, format string) *pool {
 	p := &pool{t: t, queue: make(chan queued, 100000), own: chat.NewState(), stop: make(chan struct{}), messages: map[event.RoomID][]history.Message{}}
+	p.format = format
 	p.st.Store(p.own.Clone())
 	p.wg.Add(1)
 	go p.sequence()
 	t.Cleanup(func() { close(p.stop); p.wg.Wait() })
-	p.must(&chat.FormPool{Domain: domain, PoolURI: poolURI, Before03: before03})
+	p.must(&chat.FormPool{Domain: domain, PoolURI: poolURI})
 	p.must(&chat.StartNode{Version: "test"})
 	cat := event.CategoryID("00000000-0000-4000-8000-000000000001")
 	p.must(&chat.CreateCategory{ID: cat, Info: event.CategoryInfo{Name: "General", Allowed: []event.Principal{"*"}, Invitations: true, FileUpload: true, ChatHistory: true}})
@@ -100,9 +104,7 @@ func formed(t testing.TB, before03 bool) *pool {
 	room(ops, "Operations", event.PrivacyClosed, event.RoomNormal, event.Access{Principal: "sip:alice@contoso.test", Role: event.RoleMember | event.RoleManager}, event.Access{Principal: "sip:bob@contoso.test", Role: event.RoleMember})
 	room(board, "Board", event.PrivacySecret, event.RoomNormal, event.Access{Principal: "sip:carol@contoso.test", Role: event.RoleMember})
 	room(announc, "Announcements", event.PrivacyOpen, event.RoomAuditorium, event.Access{Principal: "sip:alice@contoso.test", Role: event.RoleMember | event.RolePresenter})
-	if !before03 {
-		p.announceInvitations()
-	}
+	p.announceInvitations()
 	return p
 }
 
@@ -273,7 +275,7 @@ func (p *pool) decide(batch []queued) {
 		if last := p.own.At(); at <= last {
 			at = last + 1
 		}
-		d, err := chat.Decide(p.own, q.r, chat.Env{At: at, NewID: func() string {
+		d, err := projectionstest.DecideIn(p.format, p.own, q.r, chat.Env{At: at, NewID: func() string {
 			p.ids++
 			return fmt.Sprintf("00000000-0000-4000-9000-%012x", p.ids)
 		}})

@@ -164,11 +164,15 @@ func TestProvisioningAddresses(t *testing.T) {
 func TestSignInSettingsAreNotPublications(t *testing.T) {
 	s := serve(t, nil)
 	a := s.client("alice")
-	cookie := &chat.SignIn{ID: chat.SignInIDOf(7), SHA256: make([]byte, 32), Expires: 1 << 62}
-	if _, err := s.run(chat.Origin{By: "sip:alice@contoso.test"}, cookie.AsSetting("secret")); err != nil {
+	cookie := func(proof string) string {
+		return `{"sha256":"` + strings.Repeat("0", 64) + `","proof":"` + proof + `","expires":4611686018427387904}`
+	}
+	stored := event.Setting{Category: chat.SignInSetting, Instance: 7, Content: cookie("secret")}
+	if _, err := s.run(chat.Origin{By: aliceURI}, &chat.PublishSetting{Setting: stored}); err != nil {
 		t.Fatal(err)
 	}
-	for _, body := range []string{publish(8, 0, cookie.AsSetting("forged").Setting.Content, ""), publish(7, 0, "x", ""), publish(7, 1, "", ` expires="0"`)} {
+	forged := publish(8, 0, cookie("forged"), "")
+	for _, body := range []string{forged, publish(7, 0, "x", ""), publish(7, 1, "", ` expires="0"`)} {
 		m := a.Do(siptest.Request{Method: "SERVICE", Headers: []string{"Content-Type: application/msrtc-category-publish+xml"},
 			Body: []byte(strings.ReplaceAll(body, "roomSetting", chat.SignInSetting))})
 		if m == nil || m.Status() != 200 || strings.Contains(string(m.Body), chat.SignInSetting) {

@@ -41,7 +41,7 @@ func (c *client) service(m *flow.Message) {
 	case isType(contentType, "application/msrtc-category-publish+xml"):
 		err = c.publishCategories(m, st, user)
 	case isType(contentType, contacts.TypeSOAP):
-		err = c.changeContacts(m, st, user)
+		err = c.changeContacts(m, user)
 	case isType(contentType, contacts.TypeContainerMembers):
 		if err = contacts.CheckContainers(m.Body); err == nil {
 			c.respond(m, 200, "OK")
@@ -64,7 +64,7 @@ func (c *client) remind(emptied []string) {
 	c.after(func() { c.front.notifier.Remind(in, emptied) })
 }
 
-func (c *client) changeContacts(m *flow.Message, st *chat.State, user event.Principal) error {
+func (c *client) changeContacts(m *flow.Message, user event.Principal) error {
 	change, err := contacts.Parse(m.Body)
 	if err != nil {
 		return err
@@ -75,10 +75,6 @@ func (c *client) changeContacts(m *flow.Message, st *chat.State, user event.Prin
 			device.Explain(change.Contacts[0].Address,
 				"The server could not save this contact: "+chat.AsRefusal(refusal).Text)
 		}
-	}
-	if err := st.CheckFormat(&event.ContactsChanged{}); err != nil { // an older leader does not know the command
-		c.conn.After(func() { explain(err) })
-		return err
 	}
 	c.submitAll(m, &publishing{others: []chat.Command{&chatcmd.ChangeContacts{Change: change}}, refused: explain,
 		body: func(st *chat.State) (string, []byte) { return contacts.Answer(&change, st.Contacts(user)) }})

@@ -151,14 +151,11 @@ func TestLogins(t *testing.T) {
 	}
 }
 
-// `parley test message` of version 0.1 finds Digest in the first line. Others get the schemes in their order.
-func TestFirstChallenge(t *testing.T) {
+func TestSchemesAreOfferedInTheirOrder(t *testing.T) {
 	w := signed(t).wire()
-	for agent, want := range map[string]string{"parley test": "Digest ", "other": "NTLM "} {
-		w.send("%s", register(1, "Supported: gruu-10", "User-Agent: "+agent))
-		if h := w.want(401).Headers("WWW-Authenticate"); len(h) != 2 || !strings.HasPrefix(h[0], want) {
-			t.Errorf("%s: %q", agent, h)
-		}
+	w.send("%s", register(1, "Supported: gruu-10"))
+	if h := w.want(401).Headers("WWW-Authenticate"); len(h) != 2 || !strings.HasPrefix(h[0], "NTLM ") {
+		t.Errorf("%q", h)
 	}
 }
 

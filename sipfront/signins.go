@@ -143,7 +143,7 @@ func (in *signIn) over(now time.Time) bool {
 // signedIn reports whether the client has a sign-in, and forgets what belonged to one that has ended.
 func (c *client) signedIn() bool {
 	if c.in != nil && c.in.ended.Load() {
-		c.in, c.endpoint, c.contacts, c.plain, c.trust = nil, "", nil, nil, trustNone
+		c.in, c.endpoint, c.contacts, c.plain, c.hasTrust = nil, "", nil, nil, false
 		c.signin.End(c.front.nextFlow.Add(1))
 	}
 	return c.in != nil
@@ -176,7 +176,7 @@ func (c *client) signOn(m *flow.Message, st *chat.State, user event.Principal, u
 // record writes a sign-in into the log, if that is due and possible. Nobody waits for it, so a client can register without a
 // leader. Each request of the client calls it first, so that the log has the sign-in before what is done with it.
 func (f *Front) record(in *signIn) {
-	if !in.due.Load() || !f.backend.State().Uses(event.Format03) || f.unavailable() != "" {
+	if !in.due.Load() || f.unavailable() != "" {
 		return
 	}
 	in.mu.Lock()
@@ -286,10 +286,6 @@ func (f *Front) turnOut(batch []event.Envelope, after *chat.State) {
 	anybody := after.Closed() // only those with a role are signed in, and any event may have taken one
 	for i := range batch {
 		e := &batch[i]
-		if p, ok := e.Event.(*event.Parted); ok && p.Reason == event.PartSignedOut && e.Node == f.cfg.Node && !after.Uses(event.Format03) {
-			// In such a pool no other event shows a sign-out.
-			all = append(all, slices.DeleteFunc(f.signIns.of(e.By), func(in *signIn) bool { return in.proven >= e.Offset })...)
-		}
 		user, everybody := chat.MayEnd(e)
 		if anybody = anybody || everybody; user == "" {
 			continue
@@ -323,8 +319,8 @@ func (f *Front) turnOut(batch []event.Envelope, after *chat.State) {
 
 // sweepSignIns ends the sign-ins whose time has passed, and records those that the pool could not take before.
 func (f *Front) sweepSignIns(now time.Time) {
-	recording := f.backend.State().Uses(event.Format03)
-	for _, in := range f.signIns.where(func(in *signIn) bool { return now.UnixNano() > in.until.Load() || recording && in.due.Load() }) {
+	needsWork := func(in *signIn) bool { return now.UnixNano() > in.until.Load() || in.due.Load() }
+	for _, in := range f.signIns.where(needsWork) {
 		if in.over(now) {
 			f.expire(in)
 		}

@@ -164,23 +164,6 @@ func TestSignInsAreRecorded(t *testing.T) {
 	}
 }
 
-// A pool that cannot record sign-ins yet ends them all the same, and records those that are left as soon as it can.
-func TestSignInsOfOldPool(t *testing.T) {
-	s := formed(t, true).serve(node, challenged)
-	alice, bob, carol := s.client("alice"), s.client("bob"), s.client("carol")
-	bob.Join(lobby)
-	s.must(&chat.SignOut{User: "sip:bob@contoso.test"})
-	bob.ExpectClosed()
-	s.must(&chat.ChangeUser{User: "sip:carol@contoso.test", Info: event.UserInfo{Enabled: true}, Secret: event.Secret{Realm: domain, HA1SHA256: make([]byte, 32)}})
-	carol.ExpectClosed()
-	s.must(&chat.RaiseFormat{Members: []event.NodeID{node}})
-	alice.Join(lobby)
-	if e := s.ofKind(event.KindSignedIn).Await(1); len(e) != 1 || e[0].By != aliceURI {
-		t.Errorf("%+v", e)
-	}
-	check(t, alice, bob, carol)
-}
-
 func TestClosedPoolDisconnectsAFormerAdministrator(t *testing.T) {
 	s, _ := recorded(t)
 	auditor, err := roles.Of("auditor")

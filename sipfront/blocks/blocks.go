@@ -9,7 +9,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/history"
 	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
@@ -229,29 +228,6 @@ func Info(st *chat.State, displayName, roomPages string, now event.Time) *xccos.
 	s.InfoType = s.Mask()
 	return &xccos.Data{Server: s}
 }
-
-// Withdrawn is what releases up to 0.4 showed for a message that its author has withdrawn. The text now names the
-// message.
-const Withdrawn = "An earlier message was deleted by its author."
-
-// Post is a message that was posted, as everybody in the room gets it.
-func (s Site) Post(st *chat.State, e *event.Envelope, p *event.Posted) *xccos.Post {
-	posted := *e
-	posted.Event = p
-	return new(s.Record(st, chat.RoomURI(st.Domain(), e.Room), e.Room, new(history.Of(&posted))))
-}
-
-// Further is at the start of each line of a message but the first, so that none can pass for a line of another author
-// or of the server. It is not only blanks, because clients trim them.
-const Further = display.Further
-
-// Name returns the name of a person or room as a part of a line for ordinary SIP clients. It is quoted if it could
-// be read as more than a name.
-func Name(name string) string { return display.Name(name) }
-
-// Line is a message as ordinary SIP clients show it: the author's name before the text. Characters that steer a terminal
-// or the direction of text are escaped.
-func Line(p *xccos.Post) string { return display.Line(p) }
 
 // Came tells that a user came into a room.
 func Came(st *chat.State, room event.RoomID, p event.Principal, sipe bool) *xccos.Data {

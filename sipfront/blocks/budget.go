@@ -38,11 +38,6 @@ func Budget() *int {
 	return &n
 }
 
-// Fits is PostFits for the texts of a message.
-func Fits(m *history.Message, budget *int) bool {
-	return PostFits(&xccos.Post{Text: m.Title + m.Text, RTF: m.RTF}, budget)
-}
-
 // PostFits reports whether another post fits into a reply, and subtracts its size from the budget.
 func PostFits(p *xccos.Post, budget *int) bool { return spend(budget, cost(p, 0)) }
 

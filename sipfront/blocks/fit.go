@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 )
@@ -21,7 +20,7 @@ func (p *Page) Resolve(st *chat.State) {
 	switch {
 	case read.UpTo == 0:
 		read.From, read.UpTo = chat.FirstOfNewest(&room, p.count), room.LastMessage
-		read.Counted = room.HasGaps() && st.Uses(event.Format03)
+		read.Counted = room.HasGaps()
 	case !read.Counted && read.From <= read.UpTo:
 		read.UpTo = read.From + min(read.UpTo-read.From, p.count-1)
 	}

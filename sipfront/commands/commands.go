@@ -148,8 +148,7 @@ func (k *Call) give(make func(*chat.State) *xccos.Data) {
 // of user, device, room, envelope id, sequence id, position in the envelope, and body. A client that repeats a
 // command without an answer repeats all of these. For a new command it uses a new envelope id. The position is needed
 // because clients give all items of an envelope the same sequence id. It is not part of the identity of the first
-// item. So that identity is the same as in versions that did not include the position, and a retry is recognised
-// during an upgrade of the pool.
+// item. Identities are stored, so all versions must compute the same ones.
 func ID(user event.Principal, endpoint event.Endpoint, room event.RoomID, env, seq string, place int, body [32]byte) event.CommandID {
 	parts := []string{string(user), string(endpoint), string(room), env, seq}
 	if place > 0 {

@@ -70,7 +70,6 @@ type Conn struct {
 	known     atomic.Bool  // the application knows the user
 	shared    atomic.Bool  // Carry was called
 	panicked  atomic.Bool  // see Contain
-	signer    atomic.Pointer[Signer]
 
 	stalling  atomic.Bool  // Stall is running
 	stalledAt atomic.Int64 // Unix nanoseconds at which it last ended
@@ -162,7 +161,7 @@ func (c *Conn) age() uint32 { return uint32(time.Since(c.opened) / time.Second) 
 // Answer queues the bytes of an answer, which it copies. Only the reader goroutine may call it. The answers to all
 // messages of one read are sent in one write.
 func (c *Conn) Answer(b []byte) {
-	c.answers = append(c.answers, c.signed(b)...)
+	c.answers = append(c.answers, b...)
 	if len(c.answers) >= writeChunk {
 		c.flushAnswers()
 	}

@@ -91,7 +91,7 @@ type Dest struct {
 	middle  []byte        // the other headers, up to the CSeq number
 	series  string        // if not "", each request has its own Call-ID with this prefix
 	parts   *Parts        // signed parts of the last request; created with the first signature
-	signer  func() Signer // nil: that of the connection
+	signer  func() Signer // nil: the requests are not signed
 	seq     uint32
 	queued  int32        // bytes of its payloads in the queue
 	waiting []unanswered // requests without an answer, oldest first
@@ -183,20 +183,16 @@ func (e *entry) size() int {
 }
 
 // render appends the message of an entry that leaves the queue.
-func (e *entry) render(b []byte, s *Signer) []byte {
+func (e *entry) render(b []byte) []byte {
 	if e.dest == nil {
 		return append(b, Signed(e.pay.tail, e.pay.signer)...)
 	}
 	e.dest.queued -= int32(len(e.pay.tail))
 	b = e.dest.appendHead(b, e.pay.method, e.seq)
-	var by Signer
 	if e.dest.signer != nil {
-		by = e.dest.signer()
-	} else if s != nil {
-		by = *s
-	}
-	if by != nil {
-		b = e.dest.sign(by, b, e.pay.method, e.seq)
+		if by := e.dest.signer(); by != nil {
+			b = e.dest.sign(by, b, e.pay.method, e.seq)
+		}
 	}
 	return append(b, e.pay.tail...)
 }
@@ -264,7 +260,7 @@ func (c *Conn) Ask(dest *Dest, pay *Payload) bool {
 }
 
 // Send queues the bytes of a complete message and sends the queue. It keeps b.
-func (c *Conn) Send(b []byte) bool { return c.SendSigned(c.signed(b), nil) }
+func (c *Conn) Send(b []byte) bool { return c.SendSigned(b, nil) }
 
 // SendSigned is Send for complete messages that s signs when they leave the queue. s may be nil.
 func (c *Conn) SendSigned(b []byte, s Signer) bool {
@@ -359,14 +355,13 @@ func putChunk(buf *[]byte) {
 
 // renderLocked removes entries from the queue and appends them to b: at least one, up to the size of a chunk.
 func (c *Conn) renderLocked(b []byte) []byte {
-	signer := c.signer.Load()
 	for c.head < len(c.queue) {
 		e := &c.queue[c.head]
 		if len(b) > 0 && len(b)+e.size() > writeChunk {
 			break
 		}
 		before := len(b)
-		b = e.render(b, signer)
+		b = e.render(b)
 		c.sentLocked(b[before:])
 		c.queued[e.kind].add(-1, -e.size())
 		*e = entry{}
@@ -478,7 +473,7 @@ func (c *Conn) Last(dest *Dest, pay *Payload) []byte {
 func (c *Conn) flushDatagrams() {
 	for c.head < len(c.queue) {
 		e := &c.queue[c.head]
-		b := e.render(make([]byte, 0, e.size()), c.signer.Load())
+		b := e.render(make([]byte, 0, e.size()))
 		c.sentLocked(b)
 		c.datagram(c, b)
 		*e = entry{}

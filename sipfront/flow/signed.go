@@ -64,28 +64,10 @@ func (p *Parts) identities(v []byte) {
 	}
 }
 
-// SignWith makes all further messages signed, except challenges, which are sent before there is a key. nil ends that.
-func (c *Conn) SignWith(s Signer) {
-	if s == nil {
-		c.signer.Store(nil)
-		return
-	}
-	c.signer.Store(&s)
-}
-
 var scanned = sync.Pool{New: func() any { return new(Message) }}
 
-// signed returns complete messages with signatures. Other data is not changed, and neither is b.
-func (c *Conn) signed(b []byte) []byte {
-	s := c.signer.Load()
-	if s == nil {
-		return b
-	}
-	return Signed(b, *s)
-}
-
-// Signed returns complete messages with the signatures of s, for a connection whose peers have keys of their own.
-// Challenges get none. If s is nil, it returns b.
+// Signed returns complete messages with the signatures of s. Challenges get none. Other data is not changed, and
+// neither is b. If s is nil, it returns b.
 func Signed(b []byte, s Signer) []byte {
 	if s == nil {
 		return b

@@ -81,7 +81,7 @@ func (p *Publication) Command(st *chat.State, user event.Principal) chat.Command
 			change = chat.MarkUnfollow
 		}
 		for m := range st.Marks(user) {
-			if roomxml.Instance(string(m.Room)) == p.Setting.Instance && st.Uses(event.Format03) {
+			if roomxml.Instance(string(m.Room)) == p.Setting.Instance {
 				return &chat.ChangeMark{Room: m.Room, Change: change}
 			}
 		}

@@ -1,6 +1,5 @@
-// Package presence creates and parses the presence documents that chat clients need. The provisioning document tells a
-// client whether it may use persistent chat, and at which address. Other documents contain settings that clients
-// publish and read again, such as the rooms that a user follows. The package does no input or output.
+// Package presence creates and parses the documents with the settings that chat clients publish and read again, such as
+// the rooms that a user follows. The package does no input or output.
 package presence
 
 import (
@@ -14,7 +13,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/sipfront/internal/provisioning"
 )
 
 // Kept reports whether publications of a category are stored. These are the ones for persistent chat ([MS-PRES]
@@ -30,7 +28,6 @@ func Kept(category string) bool {
 
 const (
 	maxPublications = 64
-	maxBatch        = 200
 	maxXMLDepth     = 32
 	maxXMLTokens    = 40000
 )
@@ -41,31 +38,10 @@ const (
 	TypeContacts     = "application/vnd-microsoft-roaming-contacts+xml"
 	TypeSelf         = "application/vnd-microsoft-roaming-self+xml"
 	TypeFault        = "application/msrtc-fault+xml"
-	TypePresence     = "application/pidf+xml"
 )
 
-// Contacts is the contact list of a new account.
-const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI=""/></contactList>`
-
-// Provisioning returns the document that makes a client start persistent chat (docs/spec/protocol.md, Around it:
-// SIP).
-func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
-	return ProvisioningAmong(nil, enabled, poolURI, roomManagementURL)
-}
-
-// ProvisioningAmong is Provisioning in an organisation that has other pools too ([MS-SIPREGE] section 2.2.2.5.11).
-func ProvisioningAmong(others []string, enabled bool, poolURI, roomManagementURL string) []byte {
-	return provisioning.Document(nil, provisioning.Chat{Enabled: enabled, PoolURI: poolURI, OtherPools: others,
-		RoomPages: roomManagementURL})
-}
-
-// RoamingSelf returns what the user has published (docs/spec/protocol.md, Around it: SIP).
-func RoamingSelf(user event.Principal, settings iter.Seq[chat.PublishedSetting]) []byte {
-	return RoamingData(user, settings, nil,
-		`<containers xmlns="http://schemas.microsoft.com/2006/09/sip/container-management"/>`)
-}
-
-// RoamingData is RoamingSelf with the elements for categories that have become empty, and with the element containers.
+// RoamingData returns what the user has published (docs/spec/protocol.md, Around it: SIP), with the elements for
+// categories that have become empty, and with the element containers.
 func RoamingData(user event.Principal, settings iter.Seq[chat.PublishedSetting], emptied []string,
 	containers string) []byte {
 	var b bytes.Buffer
@@ -97,64 +73,6 @@ func Settings(settings iter.Seq[chat.PublishedSetting]) iter.Seq[chat.PublishedS
 			}
 		}
 	}
-}
-
-// Batch returns the users in a batch subscription ([MS-PRES] 2.2.2.4.1), at most as many as fit into an answer.
-func Batch(body []byte) (all []string) {
-	d := xml.NewDecoder(bytes.NewReader(body))
-	for tokens := 0; tokens < maxXMLTokens && len(all) < maxBatch; tokens++ {
-		t, err := d.Token()
-		if err != nil {
-			break
-		}
-		if e, ok := t.(xml.StartElement); ok && e.Name.Local == "resource" {
-			for _, a := range e.Attr {
-				if a.Name.Local == "uri" && len(a.Value) <= 256 {
-					all = append(all, a.Value)
-				}
-			}
-		}
-	}
-	return all
-}
-
-// boundary separates the parts of a list. Escaped text never has an apostrophe.
-const boundary = "'parley'"
-
-// TypeList is the content type of the result of List.
-const TypeList = `multipart/related; type="application/rlmi+xml"; start="<list@parley>"; boundary="` + boundary + `"`
-
-// List returns the first notification of a batch subscription (RFC 4662 section 5). It lists all users, without
-// their presence.
-func List(user event.Principal, all []string) []byte {
-	var list, parts bytes.Buffer
-	list.WriteString("--" + boundary + "\r\nContent-ID: <list@parley>\r\nContent-Type: application/rlmi+xml\r\n\r\n" +
-		`<list xmlns="urn:ietf:params:xml:ns:rlmi" version="0" fullState="true" uri="`)
-	escape(&list, string(user))
-	list.WriteString(`">`)
-	for i, uri := range all {
-		id := "r" + strconv.Itoa(i) + "@parley"
-		list.WriteString(`<resource uri="`)
-		escape(&list, uri)
-		list.WriteString(`"><instance id="0" state="active" cid="` + id + `"/></resource>`)
-		parts.WriteString("--" + boundary + "\r\nContent-ID: <" + id + ">\r\nContent-Type: application/msrtc-event-categories+xml\r\n\r\n" +
-			`<categories xmlns="http://schemas.microsoft.com/2006/09/sip/categories" uri="`)
-		escape(&parts, uri)
-		parts.WriteString("\"/>\r\n")
-	}
-	list.WriteString("</list>\r\n")
-	list.Write(parts.Bytes())
-	list.WriteString("--" + boundary + "--\r\n")
-	return list.Bytes()
-}
-
-// Online returns the presence of a signed-in user, for clients that request the format of RFC 3863.
-func Online(user event.Principal) []byte {
-	var b bytes.Buffer
-	b.WriteString(`<presence xmlns="urn:ietf:params:xml:ns:pidf" entity="`)
-	escape(&b, string(user))
-	b.WriteString(`"><tuple id="parley"><status><basic>open</basic></status></tuple></presence>`)
-	return b.Bytes()
 }
 
 // Publication is one element of a publish request. Index counts from 1.

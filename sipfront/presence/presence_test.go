@@ -9,6 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/provisioning"
 )
 
 // These are the documents of docs/spec/protocol.md, Around it: SIP: provisioning with the flag on and off,
@@ -36,10 +37,13 @@ const (
 )
 
 func TestVectors(t *testing.T) {
-	if got := string(Provisioning(true, "sip:pchat-pool1@example.com", "https://fe1.example.com/PersistentChat/RM")); got != vectorOn {
+	pool := provisioning.Chat{Enabled: true, PoolURI: "sip:pchat-pool1@example.com",
+		RoomPages: "https://fe1.example.com/PersistentChat/RM"}
+	if got := string(provisioning.Document(nil, pool)); got != vectorOn {
 		t.Errorf("%s", got)
 	}
-	if got := string(Provisioning(false, "sip:pchat-pool1@example.com", "x")); got != vectorOff {
+	pool.Enabled = false
+	if got := string(provisioning.Document(nil, pool)); got != vectorOff {
 		t.Errorf("%s", got)
 	}
 	all, err := ParsePublish([]byte(vectorPublish))
@@ -55,7 +59,8 @@ func TestVectors(t *testing.T) {
 	}
 	want.Version = 1
 	kept := []chat.PublishedSetting{{Setting: want, PublishedAt: 1399360089_120_000_000}}
-	if got := string(RoamingSelf("sip:alice@example.com", slices.Values(kept))); got != vectorSelf {
+	const containers = `<containers xmlns="http://schemas.microsoft.com/2006/09/sip/container-management"/>`
+	if got := string(RoamingData("sip:alice@example.com", slices.Values(kept), nil, containers)); got != vectorSelf {
 		t.Errorf("%s", got)
 	}
 	got := string(Faults(slices.Values(kept), all[:1]))
@@ -97,7 +102,7 @@ func FuzzParsePublish(f *testing.F) {
 		for _, p := range all {
 			kept = append(kept, chat.PublishedSetting{Setting: p.Setting})
 		}
-		doc := RoamingSelf("sip:a@b", slices.Values(kept))
+		doc := RoamingData("sip:a@b", slices.Values(kept), nil, "")
 		var v struct {
 			XMLName    xml.Name
 			Categories []struct{} `xml:"categories>category"`

@@ -167,11 +167,7 @@ func (s *Server) Challenge(f *Flow, r *Request, stale bool) Answer {
 	for _, scheme := range s.Schemes {
 		switch {
 		case scheme == Digest:
-			offer := s.digest.Challenge(&f.Digest, r.Realm, stale, s.MD5 && (f.md5 || s.old.only(f, r)), r.Now)
-			if string(r.Message.Get(flow.UserAgent)) == "parley test" { // that of version 0.1 reads only the first line
-				lines, offer = offer, lines
-			}
-			lines += offer
+			lines += s.digest.Challenge(&f.Digest, r.Realm, stale, s.MD5 && (f.md5 || s.old.only(f, r)), r.Now)
 		case signing && (scheme != Kerberos || s.Tickets != nil && !r.OnlyDevicePasswords):
 			lines += sipae.Challenge(wireName(scheme), s.target(scheme), "")
 		}

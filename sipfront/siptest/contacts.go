@@ -20,11 +20,6 @@ func (c *Client) ChangeContacts(operation string, fields ...string) *Message {
 		Headers: []string{"Content-Type: application/SOAP+xml"}})
 }
 
-// SetContact adds user@domain to the default group of the contact list.
-func (c *Client) SetContact(user string) {
-	c.want(c.ChangeContacts("setContact", "groups", "1", "subscribed", "true", "URI", "sip:"+user), 200)
-}
-
 // Subscribe subscribes as Microsoft's clients do, and returns the answer, which has the first document.
 func (c *Client) Subscribe(event string, body []byte, headers ...string) *Message {
 	m := c.authorize(Request{Method: "SUBSCRIBE", URI: "sip:" + c.o.User, Body: body, Headers: append([]string{

@@ -16,7 +16,7 @@ type Device struct {
 // viewOf returns what a device has acknowledged in the room of a mark, and what the user's other devices have.
 func viewOf(st *chat.State, device Device, mark *chat.Mark) received.View {
 	view := chat.ViewOf(st, device.Origin, mark)
-	if device.SharesName && st.Uses(event.Format07) {
+	if device.SharesName {
 		view.Disown()
 	}
 	return view

@@ -78,17 +78,6 @@ func Announcement(before, after *chat.State, n *notices.Notice) string {
 	return ""
 }
 
-// Announcement is the function of that name, or Removal with the whole count. Programs of release 0.5 can reach it.
-func (*Context) Announcement(before, after *chat.State, n *notices.Notice) string {
-	switch news := n.News.(type) {
-	case *notices.MessagesRemoved:
-		return Removal(news, len(news.Messages))
-	case *notices.HistoryCleared:
-		return Removal(news, 1)
-	}
-	return Announcement(before, after, n)
-}
-
 // Removal returns what the server says about messages that an administrator has removed or replaced, to a reader who
 // may see count of them. It names no author and no time, because the removal may be the erasure of a person.
 func Removal(news notices.News, count int) string {

@@ -20,9 +20,7 @@ func (d *Device) queueMissed() {
 	if st == nil {
 		return
 	}
-	if st.Uses(event.Format06) {
-		d.start(func() { d.hintMissed(st) })
-	}
+	d.start(func() { d.hintMissed(st) })
 	var backlogs []catchup.Backlog
 	device := d.link.Returning()
 	for room := range st.DirectConversations(d.user) {
@@ -44,7 +42,7 @@ func (d *Device) backlogItem(id event.RoomID, last uint64) item {
 		st := d.cfg.Pool.State()
 		room, _ := st.Room(id)
 		room.LastMessage = min(room.LastMessage, last) // the later ones are queued
-		if b := catchup.BacklogOf(st, d.link.Returning(), &room); !b.Empty() && st.Uses(event.Format05) {
+		if b := catchup.BacklogOf(st, d.link.Returning(), &room); !b.Empty() {
 			d.offer(st, []catchup.Backlog{b}, 1)
 		}
 		return ctx.Err()
@@ -90,10 +88,7 @@ func (d *Device) offer(st *chat.State, backlogs []catchup.Backlog, index int) {
 			}
 			items = slices.Insert(items, 0, count)
 		}
-		if st.Uses(event.Format06) {
-			items = d.coverRest(&b, items, lastCounted[b.Room] != 0)
-		}
-		d.insert(b.Room, index, items...)
+		d.insert(b.Room, index, d.coverRest(&b, items, lastCounted[b.Room] != 0)...)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
-	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -25,8 +24,6 @@ const (
 	refusalsOfText = 3
 	// Pauses after a failure. They double.
 	firstPause, longestPause = 250 * time.Millisecond, 30 * time.Second
-	// confirmEvery is after how many messages of a burst the position is stored in format 0.5.
-	confirmEvery = 20
 )
 
 // item is something to send to a device.
@@ -50,12 +47,10 @@ type queue struct {
 	barred   bool      // the user may not read the conversation at present
 
 	// only used by the goroutine that sends
-	read        *history.Message // the first item, if its read is on record
-	readAt      time.Time        // of that record
-	refusals    int              // of the first item's text, by the device
-	partlySent  bool             // the device has accepted some parts of the first item
-	delivered   uint64
-	unconfirmed int
+	read       *history.Message // the first item, if its read is on record
+	readAt     time.Time        // of that record
+	refusals   int              // of the first item's text, by the device
+	partlySent bool             // the device has accepted some parts of the first item
 }
 
 func (d *Device) queueLocked(room event.RoomID) *queue {
@@ -136,12 +131,6 @@ func (d *Device) work() {
 		}
 	}
 	// The sign-in has ended. working stays true, so no other goroutine starts.
-	d.mu.Lock()
-	queues := slices.Clone(d.queues)
-	d.mu.Unlock()
-	for _, q := range queues {
-		d.confirmQueue(q)
-	}
 }
 
 // stopSending ends the sign-in of a device that has not answered. A program may only send, or only use chat rooms. So
@@ -234,8 +223,7 @@ func (d *Device) settle(q *queue, first item, err error) {
 		_, byDevice := errors.AsType[refused](err)
 		q.parked = byDevice && q.failures >= maxRefusals
 	}
-	empty := len(q.items) == 0
-	if empty {
+	if len(q.items) == 0 {
 		d.queues = slices.DeleteFunc(d.queues, func(other *queue) bool { return other == q })
 	}
 	d.mu.Unlock()
@@ -245,11 +233,6 @@ func (d *Device) settle(q *queue, first item, err error) {
 	if err == nil && first.message != 0 {
 		d.record(q.room, event.Receipt{Next: first.message + 1})
 		q.read = nil
-		q.delivered = first.message
-		q.unconfirmed++
-	}
-	if q.unconfirmed >= confirmEvery || empty || err != nil {
-		d.confirmQueue(q)
 	}
 }
 
@@ -258,15 +241,4 @@ func pause(failures int) time.Duration { return min(firstPause<<min(failures, 10
 func (d *Device) record(room event.RoomID, receipt event.Receipt) {
 	d.link.Displayed().Add(room, receipt.Shown...) // first, so that an answer marks whatever is recorded
 	d.cfg.Receipts.Add(d.user, d.link.Origin().Endpoint, room, &receipt)
-}
-
-// confirmQueue stores the position in a queue's conversation while the pool has format 0.5, which knows no receipts.
-// If that fails, messages are repeated at the next sign-in.
-func (d *Device) confirmQueue(q *queue) {
-	st := d.cfg.Pool.State()
-	if q.unconfirmed > 0 && st.Uses(event.Format05) && !st.Uses(event.Format06) {
-		command := &chatcmd.ConfirmDelivery{Rooms: []event.RoomID{q.room}, UpTo: []uint64{q.delivered}}
-		d.cfg.Pool.Submit(chat.Request{Origin: d.link.Origin(), Command: command}, func(chat.Outcome, error) {})
-	}
-	q.unconfirmed = 0
 }

@@ -34,7 +34,7 @@ func (r *Router) Register(d *Device, st *chat.State) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.registered, d.ignoresMessages = true, false
-	if st.Uses(event.Format05) && d.ctx.Err() == nil { // before that, nothing says what a user has received
+	if d.ctx.Err() == nil {
 		d.signedIn = st
 		d.startLocked()
 	}

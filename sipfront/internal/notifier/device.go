@@ -78,29 +78,23 @@ func (n *Notifier) Publish(peer Peer, request []settings.Publication) (*chatcmd.
 	if err != nil {
 		return nil, err
 	}
-	command, err := d.needed(n.newest(), &chatcmd.PublishStatus{Status: held.Status(), KeepChoice: !chooses,
-		Overrule: chooses})
-	if err == nil {
-		d.held = held
-	}
-	return command, err
+	d.held = held
+	command := &chatcmd.PublishStatus{Status: held.Status(), KeepChoice: !chooses, Overrule: chooses}
+	return d.needed(n.newest(), command), nil
 }
 
 // needed returns nil for a command that cannot change anything, as at most sign-ins. The state may lack the device's
 // last command, so only the leader can judge the commands of a device that had a status.
-func (d *device) needed(st *chat.State, command *chatcmd.PublishStatus) (*chatcmd.PublishStatus, error) {
+func (d *device) needed(st *chat.State, command *chatcmd.PublishStatus) *chatcmd.PublishStatus {
 	needed := d.hadStatus || command.Status != event.DeviceStatus{}
 	for in := range st.SignIns(d.user) {
 		needed = needed || command.Overrule && in.Status.Chosen != ""
 	}
 	if !needed {
-		return nil, nil
-	}
-	if err := st.CheckFormat(&event.StatusPublished{}); err != nil {
-		return nil, err
+		return nil
 	}
 	d.hadStatus = true
-	return command, nil
+	return command
 }
 
 // ErrEntityTag refuses a PUBLISH that refers to a publication which the device does not have.
@@ -120,11 +114,11 @@ func (n *Notifier) PublishPIDF(peer Peer, ifMatch string, expires time.Duration,
 	case expires > 0 && (ifMatch == "" || len(body) > 0):
 		status, err = presdoc.ParsePIDF(body)
 	}
-	if isRefresh := expires > 0 && len(body) == 0; err == nil && !isRefresh {
-		command, err = d.needed(n.newest(), &chatcmd.PublishStatus{Status: status, Overrule: status.Chosen != ""})
-	}
 	if err != nil {
 		return "", nil, err
+	}
+	if isRefresh := expires > 0 && len(body) == 0; !isRefresh {
+		command = d.needed(n.newest(), &chatcmd.PublishStatus{Status: status, Overrule: status.Chosen != ""})
 	}
 	d.entityTag, d.until = rand.Text(), time.Now().Add(expires)
 	return d.entityTag, command, nil

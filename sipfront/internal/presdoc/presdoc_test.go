@@ -99,7 +99,7 @@ func FuzzPublish(f *testing.F) {
 		if err == nil && held.Status().Chosen != "" && !chooses {
 			t.Error("a choice from nowhere")
 		}
-		own := presence.RoamingSelf("sip:a@b", slices.Values(held.Own(View{}, true, 1)))
+		own := presence.RoamingData("sip:a@b", slices.Values(held.Own(View{}, true, 1)), nil, "")
 		if err := xml.Unmarshal(own, new(struct{})); err != nil {
 			t.Errorf("%s: %v", own, err)
 		}

@@ -65,9 +65,6 @@ func (r *Recorder) Answered(user event.Principal, room event.RoomID, message uin
 }
 
 func (r *Recorder) add(added *entry) {
-	if !r.pool.State().Uses(event.Format06) {
-		return
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	entries := r.waiting[added.user]

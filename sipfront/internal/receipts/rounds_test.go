@@ -49,7 +49,7 @@ func (p heldPool) answerAll(t *testing.T, err error) (sizes []int) {
 
 func filledRecorder(t *testing.T, rooms, users int) (*Recorder, heldPool) {
 	pool := heldPool{chat.NewState(), make(chan heldCommand, 100)}
-	formed := event.Envelope{Offset: 1, Event: &event.PoolFormed{Domain: "a.test", Format: event.Format06}}
+	formed := event.Envelope{Offset: 1, Event: &event.PoolFormed{Domain: "a.test", Format: event.NewestFormat}}
 	if err := pool.state.Fold(formed, nil); err != nil {
 		t.Fatal(err)
 	}
