@@ -94,7 +94,8 @@ func (c *call) endOwn() error {
 		return c.signOut()
 	}
 	if _, ok := st.SignIn(c.in.User, id); ok {
-		if _, err := c.do(st.SignOutCommand(c.in.User, id), event.CommandID{}); err != nil && !errors.Is(err, chat.ErrNotFound) {
+		_, err := c.do(&chat.SignOut{User: c.in.User, ID: string(id)}, event.CommandID{})
+		if err != nil && !errors.Is(err, chat.ErrNotFound) {
 			return err
 		}
 	}

@@ -16,38 +16,35 @@ func TestChangePassword(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, form := range map[string]func(testing.TB, string) *admintest.Pool{"0.3": admintest.New, "0.2": admintest.NewBefore03} {
-		t.Run(name, func(t *testing.T) {
-			h := houseOf(t, form(t, ""), func(c *Config) { c.Vault, c.DigestMD5 = vault, true })
-			here, phone := h.tab(t).signIn("alice"), h.tab(t).signIn("alice")
-			here.listen()
-			here.ask("PUT", "/me/password", passwordChange{"secret bob", "new"}, nil, 403)
-			for _, refused := range []string{"grüngrü", "Password1", "alice@contoso.test"} {
-				here.ask("PUT", "/me/password", passwordChange{"secret alice", refused}, nil, 400)
-			}
-			phone.ask("GET", "/me", nil, nil, 200)
-			here.ask("PUT", "/me/password", passwordChange{"secret alice", "grün ist"}, nil, 200)
-			here.ask("GET", "/me", nil, nil, 200)
-			phone.ask("GET", "/me", nil, nil, 401)
-			phone.ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401)
-			phone.ask("POST", "/session", Credentials{"alice", "grün ist"}, nil, 200)
-			account, _ := h.State().User(aliceURI)
-			got, err := vault.Open(aliceURI, &account.Secret)
-			want := passwords.Hash(aliceURI, admintest.Domain, "grün ist", true)
-			if err != nil || !reflect.DeepEqual([][][]byte{got.NT, got.SHA256, got.MD5}, [][][]byte{want.NT, want.SHA256, want.MD5}) {
-				t.Errorf("the hashes for NTLM and Digest are not those of the new password: %v", err)
-			}
-
-			// Guesses count together with those of the sign-in, also where that needs no password.
-			h.restart(func(c *Config) { c.Unchallenged = true })
-			bob := h.tab(t).signIn("bob")
-			for range 5 {
-				bob.ask("PUT", "/me/password", passwordChange{"", "new"}, nil, 403)
-			}
-			bob.ask("PUT", "/me/password", passwordChange{"secret bob", "new"}, nil, 429)
-			h.tab(t).ask("POST", "/session", Credentials{"bob", "secret bob"}, nil, 429)
-		})
+	h := houseOf(t, admintest.New(t, ""), func(c *Config) { c.Vault, c.DigestMD5 = vault, true })
+	here, phone := h.tab(t).signIn("alice"), h.tab(t).signIn("alice")
+	here.listen()
+	here.ask("PUT", "/me/password", passwordChange{"secret bob", "new"}, nil, 403)
+	for _, refused := range []string{"grüngrü", "Password1", "alice@contoso.test"} {
+		here.ask("PUT", "/me/password", passwordChange{"secret alice", refused}, nil, 400)
 	}
+	phone.ask("GET", "/me", nil, nil, 200)
+	here.ask("PUT", "/me/password", passwordChange{"secret alice", "grün ist"}, nil, 200)
+	here.ask("GET", "/me", nil, nil, 200)
+	phone.ask("GET", "/me", nil, nil, 401)
+	phone.ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401)
+	phone.ask("POST", "/session", Credentials{"alice", "grün ist"}, nil, 200)
+	account, _ := h.State().User(aliceURI)
+	got, err := vault.Open(aliceURI, &account.Secret)
+	want := passwords.Hash(aliceURI, admintest.Domain, "grün ist", true)
+	hashes := [][][]byte{got.NT, got.SHA256, got.MD5}
+	if err != nil || !reflect.DeepEqual(hashes, [][][]byte{want.NT, want.SHA256, want.MD5}) {
+		t.Errorf("the hashes for NTLM and Digest are not those of the new password: %v", err)
+	}
+
+	// Guesses count together with those of the sign-in, also where that needs no password.
+	h.restart(func(c *Config) { c.Unchallenged = true })
+	bob := h.tab(t).signIn("bob")
+	for range 5 {
+		bob.ask("PUT", "/me/password", passwordChange{"", "new"}, nil, 403)
+	}
+	bob.ask("PUT", "/me/password", passwordChange{"secret bob", "new"}, nil, 429)
+	h.tab(t).ask("POST", "/session", Credentials{"bob", "secret bob"}, nil, 429)
 }
 
 func TestNoPasswordToChange(t *testing.T) {

@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"context"
 	"sync/atomic"
 	"time"
 
@@ -28,8 +27,8 @@ func newBackground(c *Config) *background {
 	return b
 }
 
-// Jobs returns the work of Run. The jobs also serve the fronts that follow this one (Config.Previous), so start them
-// only once.
+// Jobs keep the lists of rooms current, end the sessions of browsers that are gone, renew single sign-ons, and send Web
+// Push and mail. They also serve the fronts that follow this one (Config.Previous), so start them only once.
 func (f *Front) Jobs() []jobs.Job {
 	b := f.background
 	table := []jobs.Job{{
@@ -55,13 +54,6 @@ func (f *Front) Jobs() []jobs.Job {
 		}
 	}
 	return table
-}
-
-// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, renews single sign-ons, and sends
-// Web Push and mail, until ctx ends.
-func (f *Front) Run(ctx context.Context) {
-	runner := jobs.Runner{Leads: f.cfg.Leads, Logger: f.cfg.Logger}
-	runner.Run(ctx, f.Jobs()...)
 }
 
 func (f *Front) tick(now time.Time) {

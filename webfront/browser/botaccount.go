@@ -24,9 +24,6 @@ func (f *Front) issueAccountToken(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	if err := st.CheckFormat(&event.SignedIn{Door: event.DoorBot}); err != nil {
-		return err
-	}
 	ticket, err := f.auth.BeginToken(r, st, user, &chat.SignIn{Door: event.DoorBot, Scheme: scheme})
 	if err != nil {
 		return err

@@ -111,7 +111,7 @@ func TestBotLabelOfReactionsPinsAndMentions(t *testing.T) {
 		return first
 	}
 	// The summary of a thread must not reveal who holds a token.
-	check("the thread's summary", (*checkStored("with tokens").Replies.People)[0], false)
+	check("the thread's summary", checkStored("with tokens").Replies.People[0], false)
 	for _, b := range []*bot{ofAllRooms, ofOneRoom} {
 		b.expect(b.do("DELETE", "/token", ""), 204)
 	}

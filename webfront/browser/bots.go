@@ -218,10 +218,7 @@ func (c *call) botMessage() (*Post, error) {
 		in.Story = true
 		in.Text, in.Title = webhook.AsStory(in.Text, int(limits.StorySizeLimit))
 	}
-	in.Key = cmp.Or(got.Key, rand.Text())
-	if header := c.r.Header.Get("Idempotency-Key"); header != "" {
-		in.Key, in.field = header, got.Key
-	}
+	in.Key = cmp.Or(c.r.Header.Get("Idempotency-Key"), got.Key, rand.Text())
 	return in, nil
 }
 
@@ -235,31 +232,4 @@ func (c *call) uploadAdvice() string {
 		return advice + "/rooms/ROOM/files"
 	}
 	return advice + "/files"
-}
-
-// botReplyTo returns the id that a bot's field reply_to names, or 0 if that is no earlier message of the room. Programs
-// for version 0.2 may use the field for something else, such as the number of a ticket. corrected is the message that
-// the request replaces, or 0.
-func (c *call) botReplyTo(room event.RoomID, id, corrected uint64) (uint64, error) {
-	known := func() bool {
-		r, ok := c.front.cfg.Pool.State().Room(room)
-		return ok && id <= r.LastMessage
-	}
-	if id == 0 {
-		return 0, nil
-	}
-	if !known() { // this node may be behind
-		if err := c.learn(); err != nil || !known() {
-			return 0, err
-		}
-	}
-	answered, err := c.answered(room, id)
-	if err != nil || corrected == 0 {
-		return answered, err
-	}
-	original, err := c.answered(room, corrected)
-	if answered >= original {
-		return 0, err
-	}
-	return answered, err
 }

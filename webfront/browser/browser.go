@@ -130,7 +130,7 @@ type Config struct {
 	// Unreachable says that other nodes cannot call ServeSignOn. As the leader, this node then renews all sign-ins.
 	Unreachable bool
 
-	// Previous is a drained front with the same configuration, or nil. Its Run or Jobs then serve the new front too,
+	// Previous is a drained front with the same configuration, or nil. Its Jobs then serve the new front too,
 	// and no waiting mail or push is lost. Call its Applied until the new front replaces it.
 	Previous *Front
 }
@@ -166,7 +166,7 @@ type Front struct {
 	closed    bool
 }
 
-// New returns a front. Applied must be called for each run of events from then on, and Run must run,
+// New returns a front. Applied must be called for each run of events from then on, and its Jobs must run,
 // unless there is a Config.Previous.
 func New(c Config) *Front {
 	if c.Metrics == nil {

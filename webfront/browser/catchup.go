@@ -54,16 +54,10 @@ func (c *call) markRoomsAndThreads() error {
 		return err
 	}
 	st, user := c.front.cfg.Pool.State(), c.in.User
-	if err := st.CheckFormat(&event.ReadMarkersMoved{}); err != nil {
-		return err
-	}
 	maps.DeleteFunc(in.Rooms, func(id event.RoomID, _ uint64) bool { return !st.Rights(id, user).See })
 	unseen, _, complete := c.front.reader.UnseenMentions(st, user, mentions.Query{})
 	if !complete && c.front.reader.HasMentions() {
 		return errMentionsNotReady()
-	}
-	if err := checkMovesTopicFeeds(st, in.TopicFeeds); err != nil {
-		return err
 	}
 	rooms := slices.Sorted(maps.Keys(in.Rooms))
 	urgent, matches, err := c.newMatchesIn(st, rooms, in.KeepUrgent)
@@ -193,14 +187,6 @@ func (c *call) moveTopicFeeds(to map[string]event.Offset, back bool) (former map
 	return former, nil
 }
 
-// checkMovesTopicFeeds refuses positions during an upgrade, when the leader may not be able to move them back.
-func checkMovesTopicFeeds(st *chat.State, positions map[string]event.Offset) error {
-	if len(positions) > 0 && !st.Uses(event.Format07) {
-		return chat.Refuse(chat.CodeInvalid, "topic_feeds needs format 0.7: finish the pool's upgrade first")
-	}
-	return nil
-}
-
 // threadsUnreadUpTo returns the user's threads that have unread replies up to a message of their room.
 func (c *call) threadsUnreadUpTo(upTo map[event.RoomID]uint64) (unread []formerThread, err error) {
 	index := c.front.reader.ThreadIndex(c.r.Context())
@@ -223,9 +209,6 @@ func (c *call) undoCatchUp() error {
 		return err
 	}
 	st, index := c.front.cfg.Pool.State(), c.front.reader.ThreadIndex(c.r.Context())
-	if err := checkMovesTopicFeeds(st, in.TopicFeeds); err != nil {
-		return err
-	}
 	move := chatcmd.MoveReadMarkers{Back: true}
 	for _, former := range in.Rooms {
 		seen := slices.Concat(former.Seen, readAfter(st.Mark(c.in.User, former.Room), former.MovedTo))
@@ -267,12 +250,13 @@ func readAfter(mark chat.Mark, after uint64) (ids []uint64) {
 
 // moveReadMarkers divides a command that may be too large.
 func (c *call) moveReadMarkers(all chatcmd.MoveReadMarkers) error {
-	err := c.front.cfg.Pool.State().CheckFormat(&event.ReadMarkersMoved{})
-	for err == nil && len(all.Rooms)+len(all.Threads) > 0 {
+	for len(all.Rooms)+len(all.Threads) > 0 {
 		rooms, threads := min(len(all.Rooms), chatcmd.MaxReadMarkers), min(len(all.Threads), chatcmd.MaxReadMarkers)
 		part := &chatcmd.MoveReadMarkers{Rooms: all.Rooms[:rooms], Threads: all.Threads[:threads], Back: all.Back}
 		all.Rooms, all.Threads = all.Rooms[rooms:], all.Threads[threads:]
-		_, err = c.do(part, event.CommandID{})
+		if _, err := c.do(part, event.CommandID{}); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }

@@ -7,7 +7,6 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/oidcmock"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -170,17 +169,6 @@ func TestFirstSingleSignOnDoesNotUndoAMove(t *testing.T) {
 	})
 	alice.showCode(phone.recovery[0], 401)
 	h.wantGroups("alice", "c")
-}
-
-func TestGroupsClaimWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format05)
-	h := newSSOHouse(t, pool, withGroupsClaim)
-	alice, _ := h.signOn("7", "alice", "groups", "a")
-	alice.wantSignedIn(true)
-	if _, offer := h.signOn("8", "nina", "groups", "a"); !strings.Contains(offer.Said, "pool upgrade finish") {
-		t.Errorf("a newcomer is told %q", offer.Said)
-	}
 }
 
 func TestFirstBindingNeedsGroups(t *testing.T) {

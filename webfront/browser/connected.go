@@ -21,9 +21,6 @@ const checkRoomsEvery = 5 * time.Second
 // later tick.
 func (f *Front) announceStreams(now time.Time) {
 	st := f.cfg.Pool.State()
-	if !st.Uses(event.Format07) {
-		return
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	for _, d := range f.streamsToCheck(now) {

@@ -14,7 +14,6 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oidcmock"
-	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -94,19 +93,22 @@ func TestRenewalsHonourRetryAfter(t *testing.T) {
 	}
 }
 
-func TestSignInBecomesDormantOnlyAfterTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format05)
-	h := newSSOHouse(t, pool)
+// Such a sign-in has no lease, and expires unless it is renewed.
+func TestSignInOfFormat05BecomesDormant(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""))
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.KeepsTokens = true })
+	h.BeforeSubmit = func(r chat.Request) error {
+		if in, ok := r.Command.(*chat.SignIn); ok {
+			in.Expires, in.Renewal.Lease = in.Renewal.Lease, 0
+		}
+		return nil
+	}
 	alice, _ := h.signOn("7", "alice")
-	h.pass(20 * time.Hour)
-	pool.RaiseFormat(t, event.Format06)
-	h.pass(time.Hour)
+	h.pass(21 * time.Hour)
 	renewals := h.idp.Seen().Refreshes
 	h.pass(weekend)
 	if late := h.idp.Seen().Refreshes - renewals; late > 0 {
-		t.Errorf("%d renewals after the upgrade", late)
+		t.Errorf("%d renewals of an idle sign-in", late)
 	}
 	alice.wantSignedIn(true)
 }

@@ -10,7 +10,6 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -129,15 +128,6 @@ func TestEnrolmentLinkDoesNothingElse(t *testing.T) {
 	}
 	alice.enrolAppWithLink(link)
 	begin(alice, link, 404)
-}
-
-func TestFirstFactorNeedsNoLinkBeforeTheUpgradeIsFinished(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format05)
-	h := newSSOHouse(t, pool)
-	alice, _ := h.signOn("7", "alice")
-	alice.visit(providerPath + "?fresh=true")
-	alice.enrolApp()
 }
 
 func TestNoPushOfMessagesWithoutRequiredFactor(t *testing.T) {

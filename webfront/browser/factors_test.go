@@ -23,7 +23,6 @@ import (
 	"parley/internal/front/access/logins"
 	"parley/internal/front/answer"
 	"parley/internal/testutil/auditlog"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -521,15 +520,4 @@ func TestHoldingLessNeedsFreshSignIn(t *testing.T) {
 	alice.refusedBy(chat.RuleFreshSignIn, 403, "PUT", hold, body{"rooms": []string{"Lobby"}})
 	alice.refusedBy(chat.RuleFreshSignIn, 403, "DELETE", hold, nil)
 	alice.signIn("alice").ask("DELETE", hold, nil, nil, 200)
-}
-
-// During an upgrade, a user is told whom to wait for, and nothing about nodes or commands.
-func TestEnrolmentWaitsForTheUpgrade(t *testing.T) {
-	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	h.Must(t, chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
-	var problem answer.Problem
-	h.tab(t).signIn("alice").ask("POST", "/me/factors/begin", map[string]string{"type": "totp"}, &problem, 501)
-	if !strings.Contains(problem.Detail, "when an administrator has finished the upgrade") {
-		t.Errorf("the user is told %q", problem.Detail)
-	}
 }

@@ -37,9 +37,6 @@ func (c *call) markThread() error {
 		return err
 	}
 	st := c.front.cfg.Pool.State()
-	if err := st.CheckFormat(&event.ThreadMarked{}); err != nil {
-		return err
-	}
 	_, root, err := c.rootOf(room.ID, id)
 	if err != nil {
 		return err

@@ -52,9 +52,6 @@ func (h *hourlyCounts) allow(key string, limit int, now time.Time) bool {
 	return true
 }
 
-// offersReset reports whether the pool can send password links to those who ask.
-func (f *Front) offersReset(st *chat.State) bool { return f.cfg.Mail != nil && st.Uses(event.Format05) }
-
 // forgotPassword takes a request for a password link. It answers before it looks for the account, so that neither the
 // answer nor its time reveals who has one.
 func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
@@ -66,7 +63,7 @@ func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
 	}
 	typed := strings.TrimSpace(in.Address)
 	switch {
-	case !f.offersReset(f.cfg.Pool.State()):
+	case f.cfg.Mail == nil:
 		return chat.Refuse(chat.CodeUnsupported, "this server sends no mail: ask an administrator for a password link")
 	case f.cfg.Mail.Check() != nil:
 		return chat.Refuse(chat.CodeUnsupported,

@@ -5,10 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 func TestBodyLimitBelongsToTheRoute(t *testing.T) {
@@ -44,9 +42,9 @@ func TestStreamsAreLimited(t *testing.T) {
 	}
 }
 
-// A key means one request. What was posted in the format of 0.2 is still known after the change.
+// A key means one request, even if the pool has stored it without the request, as version 0.2 did.
 func TestKeys(t *testing.T) {
-	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
+	h := newHouse(t)
 	b := h.bot(t, "bob", "secret bob", "Lobby")
 	send := func(method, path, body, header string, want int) string {
 		t.Helper()
@@ -54,18 +52,24 @@ func TestKeys(t *testing.T) {
 	}
 	requests := [][2]string{{`{"text":"opened","key":"T-1"}`, "d1"}, {`{"text":"closed","key":"T-1"}`, "d2"}, {`{"text":"plain"}`, "d3"}}
 	var first []string
+	h.BeforeSubmit = func(r chat.Request) error {
+		if post, ok := r.Command.(*chat.Post); ok && post.Text == "plain" {
+			r.Key = chat.Origin{}.Key
+			h.Must(t, r.Origin, post)
+		}
+		return nil
+	}
 	for _, r := range requests {
 		first = append(first, send("POST", "/messages", r[0], r[1], 200))
 	}
-	for range 2 {
-		for i, r := range requests {
-			if got := send("POST", "/messages", r[0], r[1], 200); got != first[i] || !strings.HasPrefix(got, fmt.Sprintf(`{"id":%d,`, i+1)) {
-				t.Errorf("%s: %s, the first time %s", r, got, first[i])
-			}
+	h.BeforeSubmit = nil
+	for i, r := range requests {
+		got := send("POST", "/messages", r[0], r[1], 200)
+		if got != first[i] || !strings.HasPrefix(got, fmt.Sprintf(`{"id":%d,`, i+1)) {
+			t.Errorf("%s: %s, the first time %s", r, got, first[i])
 		}
-		send("POST", "/messages", `{"text":"other"}`, "d3", 409)
-		h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
 	}
+	send("POST", "/messages", `{"text":"other"}`, "d3", 409)
 
 	posted := send("POST", "/messages", `{"text":"a","key":17}`, "k", 200)
 	if got := send("POST", "/messages", `{"key":"k","text":"a"}`, "", 200); got != posted {

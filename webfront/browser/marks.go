@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"errors"
 	"net/http"
 
 	"parley/internal/front/answer"
@@ -51,12 +50,9 @@ func (c *call) markRead() error {
 			return err
 		}
 	}
-	change := &chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped}
+	change := &chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped, Seen: in.Seen}
 	if in.Visit {
 		change.Change = chat.MarkVisit
-	}
-	if c.front.cfg.Pool.State().Uses(event.Format04) { // until then, the leader may not know the field
-		change.Seen = in.Seen
 	}
 	if err := c.changeMark(change); err != nil {
 		return err
@@ -143,15 +139,6 @@ func (c *call) changeMark(change *chat.ChangeMark) error {
 }
 
 func (c *call) mark(change *chat.ChangeMark) error {
-	for conflicts := 0; ; {
-		cmd := c.front.cfg.Pool.State().MarkCommand(c.ticket.User, change)
-		if cmd == nil {
-			return nil
-		}
-		if _, err := c.do(cmd, event.CommandID{}); errors.Is(err, chat.ErrConflict) && conflicts < 2 {
-			conflicts++
-		} else if !c.front.commands.Spared(c.r.Context(), c.ticket.User, err) {
-			return err
-		}
-	}
+	_, err := c.do(change, event.CommandID{})
+	return err
 }

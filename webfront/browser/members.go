@@ -104,9 +104,6 @@ func (c *call) addColleagues() error {
 	if err != nil {
 		return err
 	}
-	if !c.front.cfg.Pool.State().Uses(event.Format05) { // the leader may not know the command
-		return chat.Refuse(chat.CodeUnsupported, "only managers can add people until the upgrade is finished")
-	}
 	users, err := c.accounts(in.People)
 	if err != nil {
 		return err

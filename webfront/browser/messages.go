@@ -30,7 +30,6 @@ type Post struct {
 	Title string `json:"title,omitempty"`
 
 	fromBot bool
-	field   string // of a bot: the field "key" of its JSON, if the header has overridden it
 }
 
 // Committed is a message that a majority of the nodes has stored.
@@ -75,7 +74,7 @@ func (c *call) postMessage(in *Post) error {
 	return c.committed(post, out, err)
 }
 
-// owner is whose keys those of a request are. Nodes of version 0.2 hash the same, and give bots endpoints like browsers.
+// owner is whose keys those of a request are. It is part of stored command ids, so it also says "web-" for bots.
 func (c *call) owner() []string { return []string{string(c.device.user), "web-" + string(c.in.SignIn)} }
 
 // prepare returns the command for a message, with its identity. target is the message that the request replaces, or 0.
@@ -96,9 +95,6 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	}
 	c.key = chat.NewKey(append(c.owner(), in.Key), append(request, in.Listed()...)...)
 	id := c.idOf(room, in.Key)
-	if in.field != "" && c.byField(c.idOf(room, in.field), post) {
-		id = c.idOf(room, in.field)
-	}
 	// A retry is answered as the first time, also if the user has left the room or a file is gone.
 	if _, again, err := c.earlier(id, post); again || err != nil {
 		return post, id, err
@@ -110,9 +106,7 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	if err == nil {
 		post.Links, err = c.links(room, in.Files)
 	}
-	if err == nil && in.fromBot {
-		post.ReplyTo, err = c.botReplyTo(room, in.ReplyTo, target)
-	} else if err == nil {
+	if err == nil {
 		post.ReplyTo, err = c.answered(room, in.ReplyTo)
 	}
 	post.ThreadOnly = false
@@ -151,17 +145,6 @@ func (c *call) idOf(room event.RoomID, key string) event.CommandID {
 // earlier returns the result of the request's command, if this node knows that it took effect.
 func (c *call) earlier(id event.CommandID, cmd chat.Command) (chat.Result, bool, error) {
 	return c.front.cfg.Pool.State().Took(&chat.Origin{ID: id, Key: c.key}, cmd)
-}
-
-// byField reports whether a request with a key in its header and another in its field keeps the id of the field, which nodes of
-// version 0.2 give it: if that id has posted this text, or if it is unused and such a node may get the retry.
-func (c *call) byField(id event.CommandID, post *chat.Post) bool {
-	r, ok, _ := c.earlier(id, post)
-	if !ok {
-		return !c.front.cfg.Pool.State().Uses(event.Format03)
-	}
-	m, err := c.one(post.Room, r.MessageID)
-	return err == nil && !differs(m, post)
 }
 
 // differs reports whether a message of the user is known to have another text than post.

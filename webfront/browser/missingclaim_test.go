@@ -10,7 +10,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oidcmock"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -102,18 +101,23 @@ func TestClaimThatNeverCameChangesNothing(t *testing.T) {
 	}
 }
 
-func TestMissingClaimWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format06)
-	h := newSSOHouse(t, pool, withGroupsClaim)
+// Format 0.6 did not store which answers of the provider carry the claim.
+func TestMissingClaimOfASignInOfFormat06(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""), withGroupsClaim)
 	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "a", ClaimValue: "a"}})
+	h.BeforeSubmit = func(r chat.Request) error {
+		if in, ok := r.Command.(*chat.SignIn); ok {
+			in.Groups.Form = event.ClaimForm{}
+		}
+		return nil
+	}
 	alice, _ := h.signOn("7", "alice", "groups", "a")
 	alice.listen()
+	h.BeforeSubmit = nil
 	without, _ := h.signOn("7", "alice")
 	without.wantSignedIn(true)
 	h.wantGroups("alice", "a")
 
-	pool.RaiseFormat(t, event.Format07)
 	h.pass(time.Hour) // a renewal brings the claim
 	h.signOn("7", "alice")
 	h.wantGroups("alice", "")

@@ -56,9 +56,6 @@ func (c *call) acceptNotice() error {
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
 	}
-	if err := c.front.cfg.Pool.State().CheckFormat(&event.MonitoringNoticeAccepted{}); err != nil {
-		return err
-	}
 	if _, err := c.do(&chatcmd.AcceptMonitoringNotice{Version: in.Version}, event.CommandID{}); err != nil {
 		return err
 	}

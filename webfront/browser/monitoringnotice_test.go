@@ -9,10 +9,8 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 func (b *tab) acceptNotice() (shown shownNotice) {
@@ -107,13 +105,4 @@ func TestAdministratorWritesTheNotice(t *testing.T) {
 	}
 	alice.ask("DELETE", path, nil, nil, 200)
 	alice.ask("GET", "/rooms", nil, nil, 200)
-}
-
-func TestNoticeWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format06)
-	_, err := pool.Submit(t.Context(), chat.Request{Origin: root, Command: &chatcmd.SetMonitoringNotice{Text: "a"}})
-	if err == nil || !strings.Contains(err.Error(), "pool upgrade finish") {
-		t.Errorf("before the upgrade is finished: %v", err)
-	}
 }

@@ -54,9 +54,9 @@ func (c *call) sentAs() string {
 	return c.r.Header.Get(fromNode)
 }
 
-// peers returns the other nodes that may hold something. Those of version 0.2 would take a question for the client's request.
+// peers returns the other nodes that may hold something.
 func (f *Front) peers(st *chat.State) []Peer {
-	if f.cfg.Peers == nil || !st.Uses(event.Format03) {
+	if f.cfg.Peers == nil {
 		return nil
 	}
 	return slices.DeleteFunc(f.cfg.Peers(), func(p Peer) bool {
@@ -159,7 +159,7 @@ func (c *call) mayListen(here bool) []Peer {
 // the request uses that: the log does not get a join and a part for each post.
 func (c *call) attendRoom(room event.RoomID) error {
 	f, d := c.front, c.device
-	if st := f.cfg.Pool.State(); !st.Joined(room, d.user, d.endpoint, f.cfg.Node) && st.Uses(event.Format03) && !f.listens(d) {
+	if st := f.cfg.Pool.State(); !st.Joined(room, d.user, d.endpoint, f.cfg.Node) && !f.listens(d) {
 		for s := range d.sessions(st) {
 			if s.Room == room {
 				c.joined, c.borrowed = []event.RoomID{room}, &s

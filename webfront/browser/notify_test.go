@@ -24,7 +24,6 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -299,17 +298,16 @@ func TestPush(t *testing.T) {
 	want("turned off", alice.says(lobby, "@bob"))
 }
 
-// A subscription in the form of release 0.3 gets pushes before and after the step to format 0.4.
-func TestPushAcrossTheUpgrade(t *testing.T) {
+// A subscription gets pushes while it has the form of release 0.3, and after it has been encrypted.
+func TestPushToASubscriptionOfRelease03(t *testing.T) {
 	service := newPushService(t)
-	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02), func(c *Config) {
+	h := houseOf(t, admintest.New(t, ""), func(c *Config) {
 		c.Push = &Push{Services: []string{service.URL}, Contact: "chat@contoso.test",
 			Leads: func() bool { return true },
 			Seeds: func() ([][]byte, error) { return [][]byte{[]byte("seed")}, nil }}
 	})
 	h.Advance(time.Since(h.Now().UTC()))
-	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
-	h.Must(t, node, &chat.RaiseFormat{Members: members})
+	node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
 	alice, phone := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	var offer struct{ Key string }
 	phone.ask("GET", "/me/push", nil, &offer, 200)
@@ -325,16 +323,11 @@ func TestPushAcrossTheUpgrade(t *testing.T) {
 	}
 	bob, subscription := event.UserPrincipal("bob@"+h.State().Domain()), service.subscription("/phone")
 
-	phone.ask("PUT", "/me/push", subscription, nil, 204)
-	settings := slices.Collect(h.State().Settings(bob))
 	asRelease03 := string(sure(json.Marshal(subscription)))
-	if len(settings) != 1 || settings[0].Category != "webPush" || settings[0].Content != asRelease03 {
-		t.Fatalf("release 0.3 cannot read the subscription in %+v", settings)
+	for in := range h.State().SignIns(bob) {
+		h.Must(t, chat.Origin{By: bob, Node: "n1"}, &chat.SubscribePush{SignIn: in.SignIn, Sealed: asRelease03})
 	}
-	wantPushes("before the upgrade is finished", 1)
-
-	h.Must(t, node, &chat.FinishUpgrade{Members: members, Format: chat.NewestFormat()})
-	wantPushes("after the upgrade", 1)
+	wantPushes("not encrypted", 1)
 
 	phone.ask("PUT", "/me/push", subscription, nil, 204)
 	stored := slices.Collect(h.State().PushSubscriptions(bob))

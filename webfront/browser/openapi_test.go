@@ -22,7 +22,6 @@ const botAPIFile = "testdata/botapi.yaml"
 type botOperation struct {
 	id, summary string
 	query       map[string]string // the descriptions of the parameters
-	addedQuery  [][2]string       // those added since 0.6; generated clients take parameters in their order
 	in, out     any               // JSON bodies; without out, the answer has status 204
 	status      int               // 0: 200
 	stream      bool              // out is each line of the answer
@@ -81,8 +80,8 @@ var botOtherOperations = map[string]botOperation{
 	"POST /direct": {id: "OpenDirect", summary: "Find or begin a direct conversation", in: directPeople{},
 		out: botRoom{}},
 	"GET /search": {id: "Search", summary: "Search for messages", out: Found{}, query: map[string]string{
-		"text": "the query", "room": "the id of one room", "before": "the field before of the previous answer"},
-		addedQuery: [][2]string{{"file_contents", "true: also search the contents of files"}}},
+		"text": "the query", "room": "the id of one room", "before": "the field before of the previous answer",
+		"file_contents": "true: also search the contents of files"}},
 	"GET /files/{file}/{name}":  {id: "Download", summary: "Download a shared file", download: true},
 	"GET /rooms/{room}/members": {id: "ListMembers", summary: "The members of a room", out: botMembers{}},
 }
@@ -138,15 +137,9 @@ func (o *botOperation) describe(schemas *openapi.Schemas, path string) openapi.O
 
 func (o *botOperation) parameters(path string) []any {
 	parameters := openapi.PathParameters(path)
-	addQuery := func(name, description string) {
-		parameters = append(parameters, openapi.Object{"name": name, "in": "query", "description": description,
-			"schema": openapi.Object{"type": "string"}})
-	}
 	for _, name := range slices.Sorted(maps.Keys(o.query)) {
-		addQuery(name, o.query[name])
-	}
-	for _, added := range o.addedQuery {
-		addQuery(added[0], added[1])
+		parameters = append(parameters, openapi.Object{"name": name, "in": "query", "description": o.query[name],
+			"schema": openapi.Object{"type": "string"}})
 	}
 	if _, writes := o.out.(storedPost); writes || o.upload {
 		parameters = append(parameters, openapi.Object{"$ref": "#/components/parameters/IdempotencyKey"})

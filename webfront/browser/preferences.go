@@ -46,9 +46,6 @@ func (c *call) setPreferences() error {
 	case in.Expand != "":
 		prefer(cmd, "expand", &cmd.To.Collapsed, &[]string{in.Expand})
 	}
-	if err := c.checkKeepsSidebar(); err != nil && len(cmd.Fields) > 0 {
-		return err
-	}
 	prefer(cmd, "words", &cmd.To.Words, in.Words)
 	prefer(cmd, "theme", &cmd.To.Theme, in.Theme)
 	prefer(cmd, "language", &cmd.To.Language, in.Language)

@@ -71,7 +71,7 @@ func (c *call) setAway() error {
 	if in.Away {
 		publish.Status.Detected = event.AvailabilityAway
 	}
-	if c.front.cfg.Pool.State().Uses(event.Format05) && publish.Status != c.in.Status {
+	if publish.Status != c.in.Status {
 		if _, err := c.do(publish, event.CommandID{}); err != nil {
 			return err
 		}

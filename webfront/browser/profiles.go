@@ -112,7 +112,7 @@ func (c *call) setProfile() error {
 	}
 	if in.StatusUntil != nil {
 		var err error
-		if set.StatusUntil, err = endOfStatus(st, *in.StatusUntil, now); err != nil {
+		if set.StatusUntil, err = endOfStatus(*in.StatusUntil, now); err != nil {
 			return err
 		}
 	}
@@ -121,13 +121,13 @@ func (c *call) setProfile() error {
 			return err
 		}
 	}
-	return c.changeProfile(set)
+	return c.changeMe(set)
 }
 
 const longestStatusYears = 10
 
 // endOfStatus parses the time at which a status is to end. An empty text gives 0.
-func endOfStatus(st *chat.State, text string, now time.Time) (event.Time, error) {
+func endOfStatus(text string, now time.Time) (event.Time, error) {
 	if text == "" {
 		return 0, nil
 	}
@@ -136,17 +136,13 @@ func endOfStatus(st *chat.State, text string, now time.Time) (event.Time, error)
 		return 0, chat.Refuse(chat.CodeInvalid,
 			"the end of the status, %.40q, is not a time (RFC 3339) in the next %d years", text, longestStatusYears)
 	}
-	until := event.Time(end.UnixNano())
-	return until, st.CheckFormat(&event.ProfileSet{StatusUntil: until})
+	return event.Time(end.UnixNano()), nil
 }
 
 // namesPerAccount is how many names a user can try in an hour on one node. The leader compares each with all accounts.
 const namesPerAccount = 30
 
 func (c *call) setOwnName(name string) error {
-	if st := c.front.cfg.Pool.State(); !st.Uses(event.Format06) { // the leader may not know the command
-		return chat.CheckNameless(st, c.in.User)
-	}
 	if !c.front.namesByAccount.allow(string(c.in.User), namesPerAccount, time.Now()) {
 		return chat.Refuse(answer.CodeTooMany, "too many names were tried: try again in an hour")
 	}
@@ -169,15 +165,5 @@ func (c *call) setPicture() error {
 			return err
 		}
 	}
-	return c.changeProfile(set)
-}
-
-func (c *call) changeProfile(command chat.Command) error {
-	if err := c.front.cfg.Pool.State().CheckFormat(&event.ProfileSet{}); err != nil {
-		return err
-	}
-	if _, err := c.do(command, event.CommandID{}); err != nil {
-		return err
-	}
-	return c.me()
+	return c.changeMe(set)
 }

@@ -1,18 +1,15 @@
 package browser
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
-	"parley/internal/testutil/oldlog"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/browser/view"
 )
 
@@ -233,28 +230,5 @@ func TestBarrierHidesProfilesAndNames(t *testing.T) {
 	alice.says(h.rooms["Research notes"], "@Dora Deal")
 	if stored := auditlog.Of[*event.Posted](t, h.Log).Await(1)[0].Text; stored != "@Dora Deal" {
 		t.Errorf("the name has led to %q", stored)
-	}
-}
-
-func TestBeforeFormat05(t *testing.T) {
-	old := admintest.NewIn(t, "", oldlog.Format02)
-	old.RaiseFormat(t, event.Format04)
-	h := houseOf(t, old)
-	alice, lobby := h.tab(t).signIn("alice"), h.rooms["Lobby"]
-	question := alice.says(lobby, "question")
-	alice.replies(lobby, question, "@bob answer")
-	if texts, _ := alice.roomTexts(lobby, "fold=true"); texts != "[question @bob answer]" {
-		t.Errorf("the room shows %s", texts)
-	}
-	alice.ask("PUT", "/me/presence", body{"away": true}, nil, 204)
-	alice.ask("PUT", threadPath(lobby, question), body{"following": false}, nil, 501)
-	alice.ask("POST", "/catch-up", body{"rooms": body{string(lobby): 1}}, nil, 501)
-	alice.ask("PATCH", "/me/profile", body{"status": "early"}, nil, 501)
-	alice.ask("POST", "/rooms/"+string(lobby)+"/members", body{"people": []string{"bob"}}, nil, 501)
-	likeCategory := &chat.CreateRoom{Info: room(h, "Lobby")}
-	likeCategory.Info.Name = "general"
-	_, err := old.Submit(t.Context(), chat.Request{Origin: root, Command: likeCategory})
-	if !errors.Is(err, chat.ErrConflict) {
-		t.Errorf("a room with the name of a category: %v", err)
 	}
 }

@@ -39,6 +39,11 @@ func (c *call) answered(room event.RoomID, id uint64) (uint64, error) {
 	if id == 0 {
 		return 0, nil
 	}
+	if r, _ := c.front.cfg.Pool.State().Room(room); id > r.LastMessage { // this node may be behind
+		if err := c.learn(); err != nil {
+			return 0, err
+		}
+	}
 	m, err := c.one(room, id)
 	if m == nil {
 		return id, err

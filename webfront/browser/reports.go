@@ -61,9 +61,6 @@ func (c *call) report() error {
 	if asked.Room == "" || asked.Message == 0 {
 		return chat.Refuse(chat.CodeInvalid, "a report needs the ids of the room and of the message")
 	}
-	if err := c.front.cfg.Pool.State().CheckFormat(&event.MessageReported{}); err != nil {
-		return err
-	}
 	if err := c.learn(); err != nil { // the message, or an earlier report, may have come through another node
 		return err
 	}

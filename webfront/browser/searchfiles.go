@@ -15,9 +15,9 @@ import (
 )
 
 // asksForFileContents reports whether a search is to look into files. A topic feed never does.
-func (c *call) asksForFileContents(st *chat.State, ask *search.MessageQuery) bool {
+func (c *call) asksForFileContents(ask *search.MessageQuery) bool {
 	return c.r.URL.Query().Get("file_contents") == "true" && !c.asksForTopicFeed() && ask.Text != "" &&
-		st.Uses(event.Format07) && c.front.cfg.Files != nil && c.front.cfg.Log != nil
+		c.front.cfg.Files != nil && c.front.cfg.Log != nil
 }
 
 // searchFiles lets a query look into the files that the user may download. It returns nil unless the request asks for
@@ -26,7 +26,7 @@ func (c *call) searchFiles(ctx context.Context, st *chat.State, ask *search.Mess
 	if value := c.r.URL.Query().Get("file_contents"); !slices.Contains([]string{"", "true", "false"}, value) {
 		return nil, chat.Refuse(chat.CodeInvalid, "file_contents=%.40q is neither true nor false", value)
 	}
-	if !c.asksForFileContents(st, ask) {
+	if !c.asksForFileContents(ask) {
 		return nil, nil
 	}
 	matcher, err := search.NewMatcher(*ask)

@@ -22,10 +22,10 @@ type sidebarRequest struct {
 func (c *call) readSidebarChange(body any, shared *sidebarRequest) (chatcmd.SidebarChange, error) {
 	change := chatcmd.SidebarChange{ID: c.r.PathValue("id"),
 		Create: c.r.Method == http.MethodPut, Remove: c.r.Method == http.MethodDelete}
-	err := c.checkKeepsSidebar()
-	if err == nil && !change.Remove {
-		err = answer.Read(c.r, body)
+	if change.Remove {
+		return change, nil
 	}
+	err := answer.Read(c.r, body)
 	if shared.Name != nil {
 		change.Rename, change.Name = true, *shared.Name
 	}
@@ -33,11 +33,6 @@ func (c *call) readSidebarChange(body any, shared *sidebarRequest) (chatcmd.Side
 		change.Move, change.Before = true, *shared.Before
 	}
 	return change, err
-}
-
-// checkKeepsSidebar refuses during an upgrade, when the leader may not know the commands.
-func (c *call) checkKeepsSidebar() error {
-	return c.front.cfg.Pool.State().CheckFormat(&event.SidebarSet{})
 }
 
 // changeMe gives a command, and answers with the user.
@@ -75,14 +70,10 @@ func (c *call) changeTopicFeed() error {
 	}
 	cmd := &chatcmd.ChangeTopicFeed{SidebarChange: change, SetSearch: in.Query != nil,
 		SetNotify: in.Notify != nil, Notify: in.Notify != nil && *in.Notify}
-	setting, isBuiltIn := notifySettings[change.ID]
+	setting, isBuiltIn := muteSettings[change.ID]
 	if isBuiltIn && cmd.SetNotify && !cmd.SetSearch && !change.Rename && !change.Move {
-		to := event.Preferences{MuteWords: !cmd.Notify, NotifyImportant: cmd.Notify}
-		fields := []string{setting}
-		if change.ID == event.TopicFeedImportant && c.front.cfg.Pool.State().Uses(event.Format07) {
-			fields, to.MuteImportant = append(fields, "mute_important"), !cmd.Notify
-		}
-		return c.changeMe(&chat.SetPreferences{Fields: fields, To: to})
+		to := event.Preferences{MuteWords: !cmd.Notify, MuteImportant: !cmd.Notify}
+		return c.changeMe(&chat.SetPreferences{Fields: []string{setting}, To: to})
 	}
 	if cmd.SetSearch {
 		if cmd.Search, err = c.savedSearch(*in.Query, in.Room, in.TimeZone); err != nil {
@@ -92,8 +83,8 @@ func (c *call) changeTopicFeed() error {
 	return c.changeMe(cmd)
 }
 
-// notifySettings has, for each built-in topic feed, the preference that says whether it notifies.
-var notifySettings = map[string]string{event.TopicFeedWords: "mute_words", event.TopicFeedImportant: "notify_important"}
+// muteSettings has, for each built-in topic feed, the preference that turns its notifications off.
+var muteSettings = map[string]string{event.TopicFeedWords: "mute_words", event.TopicFeedImportant: "mute_important"}
 
 // savedSearch refuses what a search would refuse.
 func (c *call) savedSearch(typed, room, zone string) (event.SavedSearch, error) {

@@ -151,7 +151,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
 	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: signin.Said(w, r), PublicURL: f.auth.PublicURL(r), Pools: f.cfg.OtherPools,
 		Organisation: f.cfg.Organisation}
-	o.Mail, o.MissedMail = f.offersReset(st), f.mailer != nil
+	o.Mail, o.MissedMail = f.cfg.Mail != nil, f.mailer != nil
 	o.Console, o.Client = f.cfg.Console, f.cfg.ClientVersion
 	o.NoSIP = f.cfg.NoSIP != nil && f.cfg.NoSIP()
 	if f.cfg.Provider != nil {
@@ -194,21 +194,16 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 
 // endSignIn ends the sign-in of a request on all nodes, with its streams and its sessions in rooms.
 func (c *call) endSignIn() error {
-	f := c.front
-	cmd := f.cfg.Pool.State().SignOutCommand(c.in.User, c.in.SignIn)
+	cmd := &chat.SignOut{User: c.in.User, ID: string(c.in.SignIn)}
 	if _, err := c.do(cmd, event.CommandID{}); err != nil && !errors.Is(err, chat.ErrNotFound) {
 		return err
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.endSessions(c.device, event.PartSignedOut) // a pool before format 0.3 leaves them
 	return nil
 }
 
 func (c *call) signOut() error {
 	if c.in.Push != "" { // so that it gets no last push; a failure must not keep the user from signing out
-		none := chat.PushSubscription{User: c.in.User, SignIn: c.in.SignIn}
-		_, _ = c.do(c.front.cfg.Pool.State().PushCommand(none), event.CommandID{})
+		_, _ = c.do(&chat.SubscribePush{SignIn: c.in.SignIn}, event.CommandID{})
 	}
 	if err := c.endSignIn(); err != nil {
 		return err

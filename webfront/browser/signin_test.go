@@ -77,24 +77,48 @@ var endings = map[string]struct{ end, undo func(*testing.T, *house) }{
 	"signed out": {func(t *testing.T, h *house) { h.Must(t, root, &chat.SignOut{User: aliceURI}) }, func(*testing.T, *house) {}},
 }
 
+// signInAsVersion02 stores a cookie of alice, or with a room a token, in a setting.
+func (h *house) signInAsVersion02(t *testing.T, secret string, room event.RoomID) signin.Ticket {
+	ticket := signin.Ticket{User: aliceURI, Token: secret}
+	account, _ := h.State().User(aliceURI)
+	var expires int64
+	if room == "" {
+		expires = time.Now().Add(time.Hour).UnixNano()
+	}
+	h.Must(t, chat.Origin{By: aliceURI, Node: "n1"}, &chat.PublishSetting{Setting: event.Setting{
+		Category: "webSession", Instance: binary.BigEndian.Uint64(ticket.Shared().Sum()),
+		Content: fmt.Sprintf(`{"sha256":"%x","proof":%q,"expires":%d,"client":"test","room":%q}`,
+			sha256.Sum256([]byte(secret)), ticket.Proof(&account.Secret), expires, room),
+	}})
+	return ticket
+}
+
+// houseOfVersion02 returns a pool that has risen from the format of 0.2, with a cookie and a token of alice from then.
+func houseOfVersion02(t *testing.T) (*house, *tab, *bot) {
+	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
+	cookie, token := h.signInAsVersion02(t, "COOKIE", ""), h.signInAsVersion02(t, "TOKEN", h.rooms["Lobby"])
+	h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
+	page, request := h.tab(t), httptest.NewRequest("GET", h.server.URL+Prefix+"/me", nil)
+	page.client.Jar.SetCookies(request.URL, []*http.Cookie{signin.Cookie(request, cookie.String(), time.Hour)})
+	return h, page, &bot{t: t, h: h, token: token.String()}
+}
+
 // Cookies, tokens, streams and sessions end together and for good, whether they are stored as version 0.2 did or not.
 func TestEndedStaysEnded(t *testing.T) {
-	for _, format := range []string{"0.2", "upgraded", "0.3"} {
+	newest := func(t *testing.T) (*house, *tab, *bot) {
+		h := newHouse(t)
+		return h, h.tab(t).signIn("alice"), h.bot(t, "alice", "secret alice", "Lobby")
+	}
+	beginnings := map[string]func(*testing.T) (*house, *tab, *bot){"0.2": houseOfVersion02, "newest": newest}
+	for format, begin := range beginnings {
 		for name, way := range endings {
 			t.Run(format+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				form := admintest.NewBefore03
-				if format == "0.3" {
-					form = admintest.New
-				}
-				h := houseOf(t, form(t, ""))
-				page, program, bob := h.tab(t).signIn("alice"), h.bot(t, "alice", "secret alice", "Lobby"), h.tab(t).signIn("bob")
+				h, page, program := begin(t)
+				bob := h.tab(t).signIn("bob")
 				settings := len(auditlog.Of[*event.SettingPublished](t, h.Log).Now())
-				if (settings == 0) != (format == "0.3") {
+				if (settings == 0) != (format == "newest") {
 					t.Errorf("%d settings", settings)
-				}
-				if format == "upgraded" {
-					h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
 				}
 				page.listen()
 				page.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/enter", nil, nil, 200)
@@ -120,16 +144,14 @@ func TestEndedStaysEnded(t *testing.T) {
 
 // A password that was checked before the user's access ended gives no sign-in after that.
 func TestSignInThatIsOvertaken(t *testing.T) {
-	for _, form := range []func(testing.TB, string) *admintest.Pool{admintest.New, admintest.NewBefore03} {
-		h := houseOf(t, form(t, ""))
-		h.BeforeSubmit = func(chat.Request) error {
-			h.setPassword(t, "alice", "secret alice", false)
-			return nil
-		}
-		h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401)
-		if all := slices.Collect(h.State().SignIns(aliceURI)); len(all) != 0 {
-			t.Errorf("%+v", all)
-		}
+	h := newHouse(t)
+	h.BeforeSubmit = func(chat.Request) error {
+		h.setPassword(t, "alice", "secret alice", false)
+		return nil
+	}
+	h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401)
+	if all := slices.Collect(h.State().SignIns(aliceURI)); len(all) != 0 {
+		t.Errorf("%+v", all)
 	}
 }
 
@@ -183,19 +205,13 @@ func TestAnswerThatIsOvertaken(t *testing.T) {
 	}
 }
 
-// A cookie is valid that version 0.2 has stored, also for a user with as many other settings as there can be.
+// A token is valid that version 0.2 has stored, also for a user with as many other settings as there can be.
 func TestSignInOfVersion02(t *testing.T) {
-	h := houseOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	o := chat.Origin{By: aliceURI, Node: "n1"}
-	old, room := signin.Ticket{User: aliceURI, Token: "OLD"}, h.rooms["Lobby"]
-	account, _ := h.State().User(aliceURI)
+	h, _, b := houseOfVersion02(t)
 	for i := range uint64(chat.MaxSettings) {
-		h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "other", Instance: i}})
+		other := &chat.PublishSetting{Setting: event.Setting{Category: "other", Instance: i}}
+		h.Must(t, chat.Origin{By: aliceURI, Node: "n1"}, other)
 	}
-	h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "webSession", Instance: binary.BigEndian.Uint64(old.Shared().Sum()),
-		Content: fmt.Sprintf(`{"sha256":"%x","proof":%q,"expires":0,"client":"bot","room":%q}`, sha256.Sum256([]byte("OLD")), old.Proof(&account.Secret), room)}})
-	h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
-	b := &bot{t: t, h: h, token: old.String()}
 	b.expect(b.do("POST", "/messages", "x"), 200)
 	b.expect(b.do("DELETE", "/token", ""), 204)
 	b.expect(b.do("POST", "/messages", "x"), 401)
@@ -226,18 +242,17 @@ func TestSignInsAreRecorded(t *testing.T) {
 	}
 }
 
-// The oldest browser makes room for a new one, in both formats.
+// The oldest browser makes room for a new one.
 func TestTooManyBrowsers(t *testing.T) {
-	for _, form := range []func(testing.TB, string) *admintest.Pool{admintest.New, admintest.NewBefore03} {
-		h := houseOf(t, form(t, ""))
-		program, first, second, others := h.bot(t, "alice", "secret alice", "Lobby"), h.tab(t).signIn("alice"), h.tab(t).signIn("alice"), h.tab(t)
-		for range chat.MaxBrowsers - 1 {
-			others.signIn("alice")
-		}
-		first.ask("GET", "/me", nil, nil, 401)
-		second.ask("GET", "/me", nil, nil, 200)
-		program.expect(program.do("POST", "/messages", "x"), 200)
+	h := newHouse(t)
+	program := h.bot(t, "alice", "secret alice", "Lobby")
+	first, second, others := h.tab(t).signIn("alice"), h.tab(t).signIn("alice"), h.tab(t)
+	for range chat.MaxBrowsers - 1 {
+		others.signIn("alice")
 	}
+	first.ask("GET", "/me", nil, nil, 401)
+	second.ask("GET", "/me", nil, nil, 200)
+	program.expect(program.do("POST", "/messages", "x"), 200)
 }
 
 // A bot is in its room while it listens, and only for a moment when it posts. Its stream ends when its user is put out.

@@ -13,7 +13,6 @@ import (
 
 	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/oidcmock"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -310,20 +309,16 @@ func TestSignInsOutlastAFailureForALimitedTime(t *testing.T) {
 }
 
 func TestSignInWithoutRenewalLastsADay(t *testing.T) {
-	before05 := admintest.NewIn(t, "", oldlog.Format02)
-	before05.RaiseFormat(t, event.Format04)
-	for _, pool := range []*admintest.Pool{admintest.New(t, ""), before05} {
-		h := newSSOHouse(t, pool)
-		h.idp.Change(func(b *oidcmock.Behaviour) { b.NoRefreshTokens = pool != before05 })
-		alice, offer := h.signOn("7", "alice", "sid", "s1")
-		if left := offer.WarnFrom.Sub(h.Now().UTC()); left < 20*time.Hour || left > 23*time.Hour {
-			t.Errorf("the user is warned after %v", left)
-		}
-		h.pass(23 * time.Hour)
-		alice.wantSignedIn(true)
-		h.pass(time.Hour)
-		alice.wantSignedIn(false)
+	h := newSSOHouse(t, admintest.New(t, ""))
+	h.idp.Change(func(b *oidcmock.Behaviour) { b.NoRefreshTokens = true })
+	alice, offer := h.signOn("7", "alice", "sid", "s1")
+	if left := offer.WarnFrom.Sub(h.Now().UTC()); left < 20*time.Hour || left > 23*time.Hour {
+		t.Errorf("the user is warned after %v", left)
 	}
+	h.pass(23 * time.Hour)
+	alice.wantSignedIn(true)
+	h.pass(time.Hour)
+	alice.wantSignedIn(false)
 }
 
 func TestLongSignInOfAnEarlierReleaseEnds(t *testing.T) {

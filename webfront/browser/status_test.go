@@ -5,10 +5,8 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/browser/view"
 )
 
@@ -36,15 +34,6 @@ func TestStatusEnds(t *testing.T) {
 		t.Errorf("a status that has ended is shown: %+v", got)
 	}
 	want(body{"status": "Over"}, "Over", false)
-}
-
-func TestEndOfStatusWaitsForTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format05)
-	_, err := endOfStatus(pool.State(), "2001-01-01T00:00:00Z", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
-	if err == nil || chat.AsRefusal(err).Code != chat.CodeUnsupported {
-		t.Errorf("in format 0.5, the end of a status gives %v", err)
-	}
 }
 
 func TestStatusStaysWithinBarriers(t *testing.T) {

@@ -107,7 +107,7 @@ func (c *call) seeTopicFeed() error {
 	var in struct {
 		UpTo event.Offset `json:"up_to"`
 	}
-	if err := cmp.Or(c.checkKeepsSidebar(), answer.Read(c.r, &in)); err != nil {
+	if err := answer.Read(c.r, &in); err != nil {
 		return err
 	}
 	if _, err := c.do(&chatcmd.SeeTopicFeed{ID: c.r.PathValue("id"), UpTo: in.UpTo}, event.CommandID{}); err != nil {

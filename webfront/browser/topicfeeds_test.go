@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -260,13 +259,22 @@ func TestFailedRoomHidesNoRecordedMatches(t *testing.T) {
 }
 
 func TestOpenTabLearnsOfTheFinishedUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format05)
+	pool := admintest.NewIn(t, "", event.PreviousFormat)
 	bob := houseOf(t, pool).tab(t).signIn("bob")
 	bob.withTopicFeeds()
-	pool.RaiseFormat(t, event.Format06)
-	if me := bob.want("me").Me; !me.Format06 || len(*me.TopicFeeds) != 2 {
+	pool.RaiseFormat(t, event.NewestFormat)
+	if me := bob.want("me").Me; len(me.TopicFeeds) != 2 {
 		t.Errorf("the tab is told %+v", me)
+	}
+}
+
+func TestTabOfThePreviousReleaseKeepsItsFeatures(t *testing.T) {
+	var me map[string]any
+	newHouse(t).tab(t).signIn("bob").ask("GET", "/me", nil, &me, 200)
+	for _, field := range []string{"format_05", "format_06", "format_07"} {
+		if me[field] != true {
+			t.Errorf("%s is %v", field, me[field])
+		}
 	}
 }
 
@@ -284,8 +292,8 @@ func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
 		bob.ask("GET", "/me", nil, &me, 200)
 		var got Found
 		bob.ask("GET", "/messages?topic_feed=deal", nil, &got, 200)
-		if len(got.Hits) != hits || got.LostRooms != lostRooms || (*me.TopicFeeds)[2].Query != query {
-			t.Errorf("%+v has %v", (*me.TopicFeeds)[2], got)
+		if len(got.Hits) != hits || got.LostRooms != lostRooms || me.TopicFeeds[2].Query != query {
+			t.Errorf("%+v has %v", me.TopicFeeds[2], got)
 		}
 	}
 	change.Info.Name = "Big deal"

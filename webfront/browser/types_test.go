@@ -66,10 +66,10 @@ func fields(of reflect.Type) string {
 			embedded = typeName(outer.Type) + " & "
 			continue
 		}
-		if f.Anonymous {
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if f.Anonymous || strings.HasPrefix(name, "format_") { // these are only for tabs of the previous release
 			continue
 		}
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if options == "omitempty" {
 			name += "?"
 		}

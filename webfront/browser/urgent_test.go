@@ -9,11 +9,9 @@ import (
 	"time"
 
 	"parley/internal/front/presence"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
-	"parley/webfront/admin/admintest"
 )
 
 // alerts posts a message with high importance, and returns its id.
@@ -229,10 +227,8 @@ func TestReplyHidesNoUrgentNotification(t *testing.T) {
 	}
 }
 
-func TestImportantMessagesNotifyByDefaultAfterTheUpgrade(t *testing.T) {
-	pool := admintest.NewIn(t, "", oldlog.Format02)
-	pool.RaiseFormat(t, event.Format06)
-	h := houseOf(t, pool)
+func TestImportantMessagesNotifyByDefault(t *testing.T) {
+	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	bob.listen()
 	want := func(when, reason string) {
@@ -242,12 +238,11 @@ func TestImportantMessagesNotifyByDefaultAfterTheUpgrade(t *testing.T) {
 			t.Errorf("%s: told for %q, want %q", when, got, reason)
 		}
 	}
-	want("in format 0.6", "")
-	bob.ask("POST", "/catch-up", body{"topic_feeds": body{"words": 1}}, nil, 400)
-	pool.RaiseFormat(t, event.Format07)
-	want("in format 0.7", "topic_feed")
+	want("by default", "topic_feed")
 	bob.ask("PATCH", "/me/topic-feeds/important", body{"notify": false}, nil, 200)
 	want("turned off", "")
+	bob.ask("PATCH", "/me/topic-feeds/important", body{"notify": true}, nil, 200)
+	want("turned on again", "topic_feed")
 }
 
 func (h *house) onlyDevice() *device {

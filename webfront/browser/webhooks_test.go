@@ -112,23 +112,26 @@ func TestTokenNamesItsWebhook(t *testing.T) {
 	}
 }
 
-// A bot for version 0.2 may mean something else by reply_to.
-func TestReplyToOfAnotherMeaning(t *testing.T) {
-	h := newHouse(t)
-	b := h.bot(t, "bob", "secret bob", "lobby")
+func TestBotAnswersOnlyEarlierMessages(t *testing.T) {
+	b := newHouse(t).bot(t, "bob", "secret bob", "lobby")
 	_, next := b.listen("")
 	for _, c := range []struct {
 		method, path, value string
+		status              int
 		want                uint64
 	}{
-		{"POST", "/messages", `"ops@example.com"`, 0},
-		{"POST", "/messages", "4711", 0},
-		{"POST", "/messages", "1", 1},
-		{"PUT", "/messages/2", "3", 0},
-		{"PUT", "/messages/2", "1", 1},
+		{"POST", "/messages", `"ops@example.com"`, 200, 0}, // a field of another type is meant for another system
+		{"POST", "/messages", "4711", 400, 0},
+		{"POST", "/messages", "0", 200, 0},
+		{"POST", "/messages", "1", 200, 1},
+		{"PUT", "/messages/2", "3", 400, 0},
+		{"PUT", "/messages/2", "1", 200, 1},
 	} {
 		body := fmt.Sprintf(`{"text":"a","story":true,"reply_to":%s}`, c.value)
-		b.expect(b.do(c.method, c.path, body, "Content-Type", "application/json"), 200)
+		b.expect(b.do(c.method, c.path, body, "Content-Type", "application/json"), c.status)
+		if c.status != 200 {
+			continue
+		}
 		if m := next(); m.ReplyTo != c.want || m.Title != "" {
 			t.Errorf("%s %s: %+v", c.method, body, m)
 		}

@@ -108,7 +108,7 @@ type Service struct {
 	counted bool // missing has been counted to the end of the list of files
 }
 
-// New returns a service. Run must run.
+// New returns a service. Its Jobs must run.
 func New(c Config) *Service {
 	if c.Now == nil {
 		c.Now = time.Now

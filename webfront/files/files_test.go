@@ -23,6 +23,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/base/jobs"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"
@@ -235,7 +236,7 @@ func TestFetchAndClean(t *testing.T) {
 	p.cut("n3", false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	go p.nodes["n3"].Run(ctx)
+	go new(jobs.Runner).Run(ctx, p.nodes["n3"].fetchJob())
 	until(t, "n3 has the file", func() bool { return p.has("hello") == 3 && p.nodes["n3"].Missing() == 0 })
 
 	n2 := p.nodes["n2"]

@@ -24,14 +24,8 @@ const (
 	cleanEvery   = 15 * time.Minute // each node looks at its contents, and the leader at the bucket, for those that no file needs
 )
 
-// Keep fetches the files that this node lacks, and removes those that nobody needs, until ctx ends. delivered returns the offset
-// up to which the archives have all.
-func (s *Service) Keep(ctx context.Context, node Leader, delivered func() event.Offset) {
-	own := jobs.Runner{Leads: node.IsLeader, Logger: s.cfg.Logger}
-	own.Run(ctx, s.Jobs(node, delivered)...)
-}
-
-// Jobs returns the work of Keep as rows for a node's table of jobs.
+// Jobs fetch the files that this node lacks, and remove those that nobody needs. With a bucket, nothing is fetched
+// before somebody asks for it. delivered returns the offset up to which the archives have all.
 func (s *Service) Jobs(node Leader, delivered func() event.Offset) []jobs.Job {
 	table := []jobs.Job{
 		{Name: "file-removal", Does: "removes shared files that no message links to",

@@ -292,15 +292,6 @@ const (
 	listed     = 500 // files read at once
 )
 
-// Run fetches the contents that the log names and this node lacks, until ctx ends. With a bucket, nothing is fetched before somebody asks
-// for it.
-func (s *Service) Run(ctx context.Context) {
-	if s.cfg.Bucket == nil {
-		own := jobs.Runner{Logger: s.cfg.Logger}
-		own.Run(ctx, s.fetchJob())
-	}
-}
-
 func (s *Service) fetchJob() jobs.Job {
 	f := &fetcher{Service: s, lacks: map[blobs.Sum]bool{}}
 	return jobs.Job{Name: "file-copies", Does: "copies shared files from the other nodes",

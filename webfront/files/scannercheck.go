@@ -33,10 +33,7 @@ type ScannerCheck struct {
 	problem error
 }
 
-// Run probes the scanner until ctx ends.
-func (c *ScannerCheck) Run(ctx context.Context) { new(jobs.Runner).Run(ctx, c.Job()) }
-
-// Job returns the work of Run as a row for a node's table of jobs.
+// Job returns the job that probes the scanner.
 func (c *ScannerCheck) Job() jobs.Job {
 	var last time.Time
 	probe := func(ctx context.Context) error {

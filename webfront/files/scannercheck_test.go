@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"parley/internal/base/jobs"
 )
 
 func TestScannerCheckFollowsClamd(t *testing.T) {
@@ -22,7 +24,7 @@ func TestScannerCheckFollowsClamd(t *testing.T) {
 			t.Error("the check has a result before its first probe")
 		}
 		answer.Store("stream: OK")
-		go check.Run(t.Context())
+		go new(jobs.Runner).Run(t.Context(), check.Job())
 		for i, step := range []struct {
 			answer string
 			after  time.Duration

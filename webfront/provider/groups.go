@@ -30,7 +30,7 @@ type Groups struct {
 
 // Mapped returns the claim for a command, if it has arrived. It has only the values that a group of the pool has.
 func (g *Groups) Mapped(st *chat.State) chatcmd.GroupsClaim {
-	if g == nil || g.unknown != nil || !st.Uses(event.Format06) {
+	if g == nil || g.unknown != nil {
 		return chatcmd.GroupsClaim{}
 	}
 	claim := chatcmd.GroupsClaim{Present: true, AsOf: st.Offset()}
@@ -59,7 +59,7 @@ func (p *Provider) ClaimFor(st *chat.State, user event.Principal, g *Groups) cha
 		return chatcmd.GroupsClaim{Present: true, AsOf: st.Offset(), Form: form, Missing: true}
 	}
 	p.noteGroups(user, g.unknown)
-	if claim.Present && st.Uses(event.Format07) {
+	if claim.Present {
 		form.InIDToken = form.InIDToken || g.fromIDToken
 		form.InUserInfo = form.InUserInfo || g.fromUserInfo
 		form.Unmatched = g.unmatched(st, claim.Values)
@@ -152,7 +152,8 @@ func (p *Provider) groupsOf(ctx context.Context, found *oidc.Provider, token *oa
 	return g, nil
 }
 
-// Renew is Refresh, and also returns the groups of the token's owner. If these cannot be read, the renewal still
+// Renew asks the provider whether a sign-in is still valid. Any other error than ErrRefused leaves the question open.
+// It returns the token for the next time, and the groups of its owner. If these cannot be read, the renewal still
 // succeeds, because the earlier token may be used up.
 func (p *Provider) Renew(ctx context.Context, token, subject string) (RefreshToken, *Groups, error) {
 	answer, err := p.refresh(ctx, token)

@@ -296,13 +296,8 @@ func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2
 	return &oauth2.Config{ClientID: p.cfg.ClientID, ClientSecret: secret, Endpoint: found.Endpoint(), RedirectURL: callback, Scopes: p.cfg.Scopes}
 }
 
-// Watch asks the provider for its settings regularly until ctx ends; the longer it has answered, or has not, the less often. While it does
-// not answer, Err says why, and Begin refuses users instead of sending them to a page that does not load.
-func (p *Provider) Watch(ctx context.Context, every time.Duration) {
-	new(jobs.Runner).Run(ctx, p.Job(every))
-}
-
-// Job returns the work of Watch as a row for a node's table of jobs.
+// Job asks the provider for its settings regularly; the longer it has answered, or has not, the less often. While it
+// does not answer, Err says why, and Begin refuses users instead of sending them to a page that does not load.
 func (p *Provider) Job(every time.Duration) jobs.Job {
 	var retried, next time.Time
 	changed := time.Now()
@@ -342,14 +337,14 @@ func (p *Provider) probe(ctx context.Context) (changed bool) {
 	return changed
 }
 
-// Asked reports whether Watch has a result.
+// Asked reports whether the Job has a result.
 func (p *Provider) Asked() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.asked
 }
 
-// Err returns why the provider did not answer when Watch asked last, or nil.
+// Err returns why the provider did not answer when the Job asked last, or nil.
 func (p *Provider) Err() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

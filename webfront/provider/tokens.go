@@ -64,16 +64,6 @@ var ErrRefused = errors.New("the provider refuses the token")
 // errClient says that the provider does not accept the pool itself, so its answer says nothing about the user.
 var errClient = errors.New("the provider refuses the pool's client id or secret")
 
-// Refresh asks the provider whether a sign-in is still valid. It returns the token for the next time. Any other error
-// than ErrRefused leaves the question open.
-func (p *Provider) Refresh(ctx context.Context, token string) (RefreshToken, error) {
-	answer, err := p.refresh(ctx, token)
-	if err != nil {
-		return RefreshToken{}, err
-	}
-	return refreshTokenOf(answer), nil
-}
-
 func (p *Provider) refresh(ctx context.Context, token string) (*oauth2.Token, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.cfg.Client), 3*within)
 	defer cancel()

@@ -88,10 +88,9 @@ func (w Writer) Resolve(text string) (string, error) {
 }
 
 // ResolveIfClear is Resolve for SIP clients and bots, whose authors see no preview of their mentions. It leaves a text
-// as it is if a name can mean several people, if the text would outgrow its limit, and before format 0.5, when a retry
-// may reach a node that resolves no names.
+// as it is if a name can mean several people, or if the text would outgrow its limit.
 func (x *Index) ResolveIfClear(st *chat.State, author event.Principal, post *chat.Post) string {
-	if !st.Uses(event.Format05) || !mayMention(post.Text) {
+	if !mayMention(post.Text) {
 		return post.Text
 	}
 	limit := st.Limits().MessageSizeLimit

@@ -33,7 +33,7 @@ func TestStatusOfSeveralDevices(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		fold("", &event.PoolFormed{Domain: "a.test", Format: event.Format05})
+		fold("", &event.PoolFormed{Domain: "a.test", Format: event.NewestFormat})
 		fold("", &event.UserCreated{User: bob, Info: event.UserInfo{Enabled: true}})
 		fold("", &event.CategoryCreated{Category: room, Info: event.CategoryInfo{Name: "General"}})
 		fold(room, &event.RoomCreated{Info: event.RoomInfo{Name: "Hall", Category: room}})

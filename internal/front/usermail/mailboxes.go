@@ -31,9 +31,6 @@ func (s *Sender) noteOnAccounts(ctx context.Context, to string, result error) {
 	ctx, cancel := context.WithTimeout(ctx, SendWithin)
 	defer cancel()
 	st := s.Accounts.State()
-	if !st.Uses(event.Format07) {
-		return
-	}
 	for _, user := range st.Directory().UsersWithMail(to, maxAccountsOfMailbox) {
 		note, known := &chatcmd.NoteMailbox{User: user, To: to}, st.MailRecord(user)
 		isNews := known.Refusal != ""

@@ -69,10 +69,6 @@ type Told struct {
 
 	// Threads come with message and removed: summaries of those that have changed, by the id of their first message.
 	Threads map[uint64]*view.Replies `json:"threads,omitempty"`
-	// Replies was those of the mentions that are replies in a thread.
-	//
-	// Deprecated: it is always empty. Replies count apart from mentions: see Followed.
-	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`
 	// Followed comes with followed, and with state for the threads that have unread replies.
 	Followed []view.FollowedThread `json:"followed,omitempty"`
 	// Folded comes with last: those of the new messages that are shown only in their threads.

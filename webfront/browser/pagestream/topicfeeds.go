@@ -69,7 +69,7 @@ func (p *Stream) compileFeeds(st *chat.State) (changed bool) {
 	}
 	feeds, live := topicfeeds.Of(st, p.user, p.reader.Names), p.live
 	p.notifying, p.hasCompiled = topicfeeds.Notifying(feeds), true
-	if live == nil || !st.Uses(event.Format06) {
+	if live == nil {
 		return false
 	}
 	unseen := map[uint64]*topicfeeds.Unseen{}

@@ -858,6 +858,11 @@ paths:
           name: before
           schema:
             type: string
+        - description: 'true: also search the contents of files'
+          in: query
+          name: file_contents
+          schema:
+            type: string
         - description: the id of one room
           in: query
           name: room
@@ -866,11 +871,6 @@ paths:
         - description: the query
           in: query
           name: text
-          schema:
-            type: string
-        - description: 'true: also search the contents of files'
-          in: query
-          name: file_contents
           schema:
             type: string
       responses:

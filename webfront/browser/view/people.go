@@ -108,9 +108,6 @@ type Me struct {
 	Directory string `json:"directory,omitempty"` // name of the one that has the user's password
 	Archived  bool   `json:"archived,omitempty"`  // all rooms are
 
-	Format05   bool   `json:"format_05,omitempty"` // the pool has profiles, archived rooms and the status "away"
-	Format06   bool   `json:"format_06,omitempty"` // the upgrade to 0.6 is finished
-	Format07   bool   `json:"format_07,omitempty"` // the upgrade to 0.7 is finished
 	Title      string `json:"title,omitempty"`
 	Status     string `json:"status,omitempty"`
 	FixedTitle bool   `json:"fixed_title,omitempty"` // it is the account's, and the user cannot change it
@@ -133,8 +130,13 @@ type Me struct {
 	Nameless bool `json:"nameless,omitempty"` // the user may enter their own name
 	Notes    bool `json:"notes,omitempty"`    // the user may write notes to themselves
 
-	// TopicFeeds is nil until the pool can store them. The pointer keeps Me comparable, as it was released.
-	TopicFeeds *[]TopicFeed `json:"topic_feeds,omitempty"`
+	TopicFeeds []TopicFeed `json:"topic_feeds,omitempty"`
+
+	// These are always true, for open tabs of the previous release. Without them such a tab hides features, and marks
+	// urgent matches as read that it has not shown.
+	HasProfiles  bool `json:"format_05,omitempty"`
+	HasSidebar   bool `json:"format_06,omitempty"`
+	HasReminders bool `json:"format_07,omitempty"`
 }
 
 // MeOf returns what a user is told about themselves.
@@ -150,13 +152,13 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Person: profile.Person, Domain: st.Domain(), Direct: st.MayOpenDirect(p), Preferences: preferencesOf(st, p),
 		MessageBytes: l.MessageSizeLimit, FileBytes: l.MaxFileSizeKB << 10, StoryBytes: l.StorySizeLimit,
 		Password: own, Directory: kept, Archived: archived(st, &chat.Room{}),
-		Format06: st.Uses(event.Format06), Format07: st.Uses(event.Format07),
-		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
+		Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
 		FixedPicture: st.HasDirectoryPicture(p),
 
 		StatusUntil: profile.StatusUntil, RoomManagementURL: l.RoomManagementURL,
 		Nameless: chat.CheckNameless(st, p) == nil, Notes: st.MayOpenNotes(p), TopicFeeds: topicFeedsOf(st, p),
+		HasProfiles: true, HasSidebar: true, HasReminders: true,
 	}
 }
 

@@ -92,8 +92,7 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		addIn, cat.Info.Name = event.AddInInfo{}, ""
 	}
 	frozen := st.Frozen(r.ID)
-	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen && !r.Info.ReadOnly &&
-		!st.LacksSharedRoom(r)
+	annotated := cat.Info.ChatHistory && !frozen && !r.Info.ReadOnly && !st.LacksSharedRoom(r)
 	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
 	with, left := Others(st, r, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
@@ -105,7 +104,7 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		AddInTrusted: addIn.Trusted,
 		Member:       rights.Member,
 		Notes:        r.Info.Direct == 1,
-		MayAdd:       st.Uses(event.Format05) && st.MayAddColleagues(r, user),
+		MayAdd:       st.MayAddColleagues(r, user),
 		Seen:         m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
@@ -171,9 +170,9 @@ func Others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Per
 	return all, left
 }
 
-// ByTime reports whether the history of a room is read by its timeline. Nodes and pages of version 0.2 know only ids.
+// ByTime reports whether the history of a room is read by its timeline.
 func ByTime(st *chat.State, r *chat.Room) bool {
-	return (r.LastImported != 0 || r.HasGaps()) && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
+	return (r.LastImported != 0 || r.HasGaps()) && st.ShowsHistory(r.ID)
 }
 
 // PinsOf returns the ids of the pinned messages of a room, the oldest pin first, if the user may read them.

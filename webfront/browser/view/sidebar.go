@@ -23,16 +23,13 @@ type Section struct {
 	Rooms []event.RoomID `json:"rooms"` // the user's list may lack some
 }
 
-func topicFeedsOf(st *chat.State, user event.Principal) *[]TopicFeed {
-	if !st.Uses(event.Format06) {
-		return nil
-	}
+func topicFeedsOf(st *chat.State, user event.Principal) []TopicFeed {
 	var feeds []TopicFeed
 	for _, f := range topicfeeds.Stored(st, user) {
 		feeds = append(feeds, TopicFeed{ID: f.ID, BuiltIn: f.Name == "", Name: f.Name,
 			Query: gate.Typed(st, user, &f.Search), Notify: f.Notify})
 	}
-	return &feeds
+	return feeds
 }
 
 func sectionsOf(st *chat.State, user event.Principal) (sections []Section) {

@@ -17,9 +17,7 @@ type Replies struct {
 	Offset event.Offset `json:"offset"` // of the last change: answers and events can overtake each other
 	Count  int          `json:"count"`
 	LastAt *time.Time   `json:"last_at,omitempty"` // of the newest reply
-
-	// People wrote the newest replies, the latest first. It is a pointer, because Replies of 0.4 is comparable.
-	People *[]Person `json:"people,omitempty"`
+	People []Person     `json:"people,omitempty"`  // who wrote the newest replies, the latest first
 }
 
 const facesOfThread = 3
@@ -44,7 +42,7 @@ func RepliesOf(index *threads.Index, st *chat.State, room event.RoomID, root uin
 	for i, author := range authors {
 		people[i] = PersonOf(st, author)
 	}
-	out.LastAt, out.People = new(thread.LastAt.UTC()), &people
+	out.LastAt, out.People = new(thread.LastAt.UTC()), people
 	return out, err
 }
 
@@ -72,7 +70,7 @@ func (v *Reader) ThreadsOf(ctx context.Context, room event.RoomID, ids []uint64)
 
 // Folds reports whether new replies in a room can be shown only in their threads.
 func Folds(st *chat.State, r *chat.Room) bool {
-	return st.Uses(event.Format05) && r.Info.Direct == 0 && st.ShowsHistory(r.ID)
+	return r.Info.Direct == 0 && st.ShowsHistory(r.ID)
 }
 
 // FollowedThread is what a thread is to one user.
@@ -123,9 +121,6 @@ func WithUnread(
 
 // UnreadThreads returns the threads with unread replies in a user's rooms, the latest first.
 func (v *Reader) UnreadThreads(ctx context.Context, st *chat.State, user event.Principal) ([]FollowedThread, error) {
-	if !st.Uses(event.Format05) {
-		return nil, nil
-	}
 	index := v.ThreadIndex(ctx)
 	if index == nil {
 		return nil, nil

@@ -92,13 +92,13 @@ var samples = [][3]string{
 	{form, "{\"username\":\"cron\",\"text\":\"a\nb\"}", "a\nb"},
 	{form, "payload={\"text\":\"a & b\nc\"}", "a & b\nc"},
 
-	// What version 0.2 has posted.
+	// Fields with Slack's names and other types change no text.
 	{object, `{"text":"*y*","blocks":17,"attachments":2,"icon_url":{},"mrkdwn":"no","fields":3,"size":1e999}`, "*y*"},
 	{object, `{"text":"*y*","blocks":[4711],"attachments":["a.pdf"],"sections":["a"],"type":"note"}`, "*y*"},
 	{object, `{"tExt":"a"}`, "a"},
 	{"text/plain", "level=warn&text=disk", "level=warn&text=disk"},
 
-	// What version 0.3 has posted.
+	// Where the bot API reads less than a webhook.
 	{object, `{"text":"[a](https://a.test) ~~b~~\n- 5","icon_url":"x"}`, "[a](https://a.test) ~~b~~\n- 5"},
 	{object, `{"attachments":[{"text":"*a*","mrkdwn_in":[]}]}`, "**a**"},
 	{object, `{"text":"*a*","attachments":"[{\"text\":\"b\"}]"}`, "*a*"},
@@ -118,7 +118,7 @@ var samples = [][3]string{
 	{object, `{"text":"a","blocks":[{"type":"divider"}]}`, "a"},
 	{object, `{"text":"hi","themeColor":"red","attachments":[{"text":"*b*"}]}`, "hi\n**b**"},
 
-	// Words that version 0.3 has lost.
+	// Words beside the text are not lost.
 	{object, `{"text":"a","icon_url":"x","pretext":"b","fields":[{"title":"c","value":"d"}]}`, "b\na\nc: d"},
 	{object, `{"pretext":"b","fields":[{"title":"c","value":"d"}]}`, "b\nc: d"},
 	{object, `{"title":"T","sections":[{"activityTitle":"a"}]}`, "**T**\na"},

@@ -9,8 +9,8 @@ import (
 )
 
 // madeForSlack reports whether an object has a field of Slack's, with the type that it has there. The text never tells,
-// or the messages of one sender would be read in two ways. Nor do channel and username, which programs for version 0.2
-// may send with a text that is to stay as it is.
+// or the messages of one sender would be read in two ways. Nor do channel and username, which an ordinary bot may
+// send with a text that is to stay as it is.
 func madeForSlack(o map[string]any) bool {
 	return word(o, "icon_emoji") != "" || word(o, "icon_url") != "" || o["mrkdwn"] == true ||
 		isObjectList(o["blocks"]) || isObjectList(o["attachments"])
@@ -66,7 +66,7 @@ func (r Request) botSlackText(o map[string]any, text, otherText string) string {
 	return r.slackText(pick(o, "mrkdwn", "blocks", "attachments", "pretext", "fields"), text)
 }
 
-// options says how Slack's markup is read. At a bot's address, Markdown within it counts, as in version 0.3.
+// options says how Slack's markup is read. At a bot's address, Markdown within it counts.
 func (r Request) options() mrkdwn.Options { return mrkdwn.Options{KeepMarkdown: !r.Webhook} }
 
 func pick(o map[string]any, names ...string) map[string]any {

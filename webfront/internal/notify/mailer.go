@@ -126,9 +126,6 @@ func addressedBy(st *chat.State, p *post) (users []event.Principal) {
 
 // mailAddressOf returns where a user wants mails about missed messages, or "".
 func mailAddressOf(st *chat.State, user event.Principal) string {
-	if !st.Uses(event.Format05) { // users could not turn the mails off
-		return ""
-	}
 	u, _ := st.User(user)
 	// A token for one room does not count, because a person who uses only SIP clients may have one.
 	isProgram := u.Info.Bot || st.IsBot(user) && st.BelongsToProgram(user)

@@ -184,11 +184,10 @@ func (p *Pusher) dropAfter(ctx context.Context, m *push) error {
 
 // drop removes a subscription, unless the browser has got another one meanwhile.
 func (p *Pusher) drop(ctx context.Context, s chat.PushSubscription) error {
-	st := p.State()
-	if !isStored(st, s) {
+	if !isStored(p.State(), s) {
 		return nil
 	}
-	if err := p.Give(ctx, s.User, unsubscribe(st, s)); err != nil && !errors.Is(err, chat.ErrNotFound) {
+	if err := p.Give(ctx, s.User, unsubscribe(s)); err != nil && !errors.Is(err, chat.ErrNotFound) {
 		return fmt.Errorf("drop a subscription: %w", err)
 	}
 	return nil

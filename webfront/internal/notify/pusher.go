@@ -111,10 +111,6 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 			p.changed = append(p.changed, e.User)
 		case *event.PushSubscribed:
 			p.newer = append(p.newer, run[i].By)
-		case *event.SettingPublished:
-			if e.Setting.Category == event.PushSetting {
-				p.newer = append(p.newer, run[i].By)
-			}
 		case *event.UserRenamed:
 			p.newer = append(p.newer, e.To)
 		}

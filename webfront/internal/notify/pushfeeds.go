@@ -19,7 +19,6 @@ type pushFeeds struct {
 	subscribers topicfeeds.Subscribers[event.Principal]
 	offset      event.Offset // of the state in which all were compiled
 	compiled    time.Time
-	uses07      bool // from then on, important messages notify by default
 }
 
 // updateFeeds compiles the topic feeds of some users again, or of all if that is due.
@@ -29,9 +28,8 @@ func (p *Pusher) updateFeeds(st *chat.State, changed []event.Principal, now time
 		return
 	}
 	isOutdated := st.AccountsChangedAt() > f.offset && now.Sub(f.compiled) >= renewFeedsEvery
-	if f.byUser == nil || isOutdated || f.uses07 != st.Uses(event.Format07) {
-		*f = pushFeeds{byUser: map[event.Principal][]*topicfeeds.Feed{}, offset: st.Offset(), compiled: now,
-			uses07: st.Uses(event.Format07)}
+	if f.byUser == nil || isOutdated {
+		*f = pushFeeds{byUser: map[event.Principal][]*topicfeeds.Feed{}, offset: st.Offset(), compiled: now}
 		changed = slices.Collect(maps.Keys(p.users))
 	}
 	for _, user := range changed {

@@ -9,7 +9,6 @@ import (
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
-	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -58,7 +57,7 @@ func serves(service string, u *url.URL) bool {
 // Subscribe returns the commands that give a sign-in a subscription, or with nil none. They also remove those of ended
 // sign-ins, and the same one of another sign-in. Without a subscription, p may be nil.
 func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (all []chat.Command, err error) {
-	wanted := chat.PushSubscription{User: in.User, SignIn: in.SignIn}
+	wanted := &chat.SubscribePush{SignIn: in.SignIn}
 	isSame := func(string) bool { return false }
 	if s != nil {
 		keys, err := p.sealer()
@@ -69,10 +68,7 @@ func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (
 		if err != nil {
 			return nil, err
 		}
-		wanted.Content = string(plain) // as release 0.3 reads it
-		if st.Uses(event.Format04) {
-			wanted.Content = keys.seal(plain)
-		}
+		wanted.Sealed = keys.seal(plain)
 		isSame = func(stored string) bool {
 			other, ok := keys.open(stored)
 			return ok && other == *s
@@ -83,20 +79,17 @@ func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (
 		if old.SignIn == in.SignIn {
 			present = old.Content
 		} else if !signedIn(st, old) || isSame(old.Content) {
-			all = append(all, unsubscribe(st, old))
+			all = append(all, unsubscribe(old))
 		}
 	}
-	if wanted.Content != present {
-		all = append(all, st.PushCommand(wanted))
+	if wanted.Sealed != present {
+		all = append(all, wanted)
 	}
 	return all, nil
 }
 
-// unsubscribe returns the command that removes a subscription.
-func unsubscribe(st *chat.State, s chat.PushSubscription) chat.Command {
-	s.Content = ""
-	return st.PushCommand(s)
-}
+// unsubscribe returns the command with which its user removes a subscription.
+func unsubscribe(s chat.PushSubscription) chat.Command { return &chat.SubscribePush{SignIn: s.SignIn} }
 
 // signedIn is also true of a sign-in that has expired, because its device is still to get a last push.
 func signedIn(st *chat.State, s chat.PushSubscription) bool {

@@ -36,7 +36,7 @@ func (t Ticket) Issue(now event.Time) *chat.IssuePasswordLink {
 func (t Ticket) Link(pageURL string) string { return pageURL + "/#password=" + t.String() }
 
 // IsOutdatedLink reports whether a stored link has outlasted its mailbox, or a single sign-on. The rules end such
-// links, but not under a leader of release 0.5, nor if the mailbox changed while the link was being issued.
+// links, but release 0.5 did not, and they do not if the mailbox changed while the link was being issued.
 func (t Ticket) IsOutdatedLink(st *chat.State, link *chat.SignedIn) bool {
 	if binding, bound := st.Binding(link.User); bound && binding.Since > link.Since {
 		return true

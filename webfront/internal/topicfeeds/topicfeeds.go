@@ -34,13 +34,9 @@ func Stored(st *chat.State, user event.Principal) []event.TopicFeed {
 	preferences := st.Preferences(user)
 	own, _ := st.Sidebar(user)
 	important := event.SavedSearch{Text: gate.OnlyImportant}
-	notifiesOfImportant := preferences.NotifyImportant
-	if st.Uses(event.Format07) { // until then, a user could not turn it off again
-		notifiesOfImportant = !preferences.MuteImportant
-	}
 	return append([]event.TopicFeed{
 		{ID: event.TopicFeedWords, Notify: !preferences.MuteWords},
-		{ID: event.TopicFeedImportant, Notify: notifiesOfImportant, Search: important},
+		{ID: event.TopicFeedImportant, Notify: !preferences.MuteImportant, Search: important},
 	}, own.TopicFeeds...)
 }
 

@@ -15,7 +15,7 @@ type Pool interface {
 // ReportAttempt is for a front that refuses a request for a room without asking the leader. If an information barrier
 // keeps the user out, the leader records the attempt. It does not wait, so that no delay reveals that the room exists.
 func ReportAttempt(pool Pool, node event.NodeID, user event.Principal, room event.RoomID) {
-	if st := pool.State(); st.Uses(event.Format05) && KeptOut(st, room, user) {
+	if KeptOut(pool.State(), room, user) {
 		request := chat.Request{Origin: chat.Origin{By: user, Node: node}, Command: &chatcmd.TryRoom{Room: room}}
 		pool.Submit(request, func(chat.Outcome, error) {}) // the answer is the refusal
 	}

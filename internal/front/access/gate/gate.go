@@ -177,9 +177,6 @@ func (g Gate) Mentioned(ctx context.Context, room event.RoomID, id uint64) ([]ev
 
 // RecordMembers records that a bot is about to get the members of a room.
 func (g Gate) RecordMembers(ctx context.Context, room event.RoomID) error {
-	if err := g.pool.State().CheckFormat(&event.MembersListed{}); err != nil { // the leader may not know the command
-		return err
-	}
 	_, err := g.record(ctx, &chatcmd.ListMembers{Room: room})
 	return err
 }

@@ -37,8 +37,8 @@ func (p *pool) Submit(r chat.Request, done func(chat.Outcome, error)) {
 	done(p.Pool.Submit(context.Background(), r))
 }
 
-func newPool(t *testing.T, form func(testing.TB, string) *admintest.Pool) *pool {
-	p := &pool{Pool: form(t, ""), t: t}
+func newPool(t *testing.T) *pool {
+	p := &pool{Pool: admintest.New(t, ""), t: t}
 	var members []event.Access
 	for _, o := range []chat.Origin{alice, bob} {
 		p.Must(t, root, &chat.CreateUser{User: o.By, Info: event.UserInfo{Enabled: true}})
@@ -90,7 +90,7 @@ func (p *pool) read(who chat.Origin, between func()) (texts string, err error) {
 
 // A repeated read shows the same messages, and is recorded again.
 func TestRepeatedRead(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	again := bob
 	again.ID = event.CommandID{1}
 	for range 2 {
@@ -111,14 +111,14 @@ func TestRepeatedRead(t *testing.T) {
 }
 
 func TestRightEndsAfterTheRecord(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	if got, err := p.read(bob, p.removeBob); got != "" || !errors.Is(err, chat.ErrForbidden) {
 		t.Errorf("%q, %v", got, err)
 	}
 }
 
 func TestAboutHasOnlyOwnWords(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	list, err := p.History(t.Context(), p.room, 2, 2)
 	if err != nil {
 		t.Fatal(err)
@@ -136,46 +136,42 @@ func TestAboutHasOnlyOwnWords(t *testing.T) {
 }
 
 func TestSearchIsRecorded(t *testing.T) {
-	for format, form := range map[string]func(testing.TB, string) *admintest.Pool{"0.3": admintest.New, "0.2": admintest.NewBefore03} {
-		p := newPool(t, form)
-		here := []event.RoomID{p.room}
-		hits := []event.Hit{{Room: p.room, MessageID: 3}, {Room: p.room, MessageID: 1}}
-		for name, c := range map[string]struct {
-			ask      chat.SearchMessages
-			ids      []uint64
-			is, was  event.MessageSearched
-			wantText string
-		}{
-			"hits": {chat.SearchMessages{Rooms: here}, []uint64{3, 2, 1, 9},
-				event.MessageSearched{Rooms: here, Found: 2, Shown: hits}, event.MessageSearched{Rooms: here, Found: 2}, "three one "},
-			"hits in rooms that are not listed": {chat.SearchMessages{Everywhere: true}, []uint64{3, 1},
-				event.MessageSearched{Rooms: here, Found: 2, Shown: hits, Everywhere: true}, event.MessageSearched{Rooms: here, Found: 2}, "three one "},
-			"no hits in too many rooms": {chat.SearchMessages{Rooms: here, Everywhere: true}, nil,
-				event.MessageSearched{Everywhere: true}, event.MessageSearched{Rooms: here}, ""},
-		} {
-			s, got := gate.For(p, bob).Search(), ""
-			for _, id := range c.ids {
-				if err := s.Add(t.Context(), p.room, id, func(m *history.Message) bool { return m.Text != "two" }); err != nil {
-					t.Fatal(err)
+	p := newPool(t)
+	here := []event.RoomID{p.room}
+	hits := []event.Hit{{Room: p.room, MessageID: 3}, {Room: p.room, MessageID: 1}}
+	isNotTwo := func(m *history.Message) bool { return m.Text != "two" }
+	for name, c := range map[string]struct {
+		ask      chat.SearchMessages
+		ids      []uint64
+		want     event.MessageSearched
+		wantText string
+	}{
+		"hits": {chat.SearchMessages{Rooms: here}, []uint64{3, 2, 1, 9},
+			event.MessageSearched{Rooms: here, Found: 2, Shown: hits}, "three one "},
+		"hits in rooms that are not listed": {chat.SearchMessages{Everywhere: true}, []uint64{3, 1},
+			event.MessageSearched{Rooms: here, Found: 2, Shown: hits, Everywhere: true}, "three one "},
+		"no hits in too many rooms": {chat.SearchMessages{Rooms: here, Everywhere: true}, nil,
+			event.MessageSearched{Everywhere: true}, ""},
+	} {
+		s, got := gate.For(p, bob).Search(), ""
+		for _, id := range c.ids {
+			if err := s.Add(t.Context(), p.room, id, isNotTwo); err != nil {
+				t.Fatal(err)
+			}
+		}
+		events := p.during(func() {
+			s.Record(c.ask, func(_ event.Offset, hits []gate.Hit, err error) {
+				if err != nil {
+					t.Errorf("%s: %v", name, err)
 				}
-			}
-			events := p.during(func() {
-				s.Record(c.ask, func(_ event.Offset, hits []gate.Hit, err error) {
-					if err != nil {
-						t.Errorf("%s, %s: %v", format, name, err)
-					}
-					for _, h := range hits {
-						got += h.Text + " "
-					}
-				})
+				for _, h := range hits {
+					got += h.Text + " "
+				}
 			})
-			want := c.is
-			if format == "0.2" {
-				want = c.was
-			}
-			if want.Endpoint = "b"; got != c.wantText || !reflect.DeepEqual(events, []event.Event{&want}) {
-				t.Errorf("%s, %s: shown %q, recorded %+v", format, name, got, events)
-			}
+		})
+		c.want.Endpoint = "b"
+		if got != c.wantText || !reflect.DeepEqual(events, []event.Event{&c.want}) {
+			t.Errorf("%s: shown %q, recorded %+v", name, got, events)
 		}
 	}
 }
@@ -193,7 +189,7 @@ func (p *pool) download(w http.ResponseWriter, method, content string, header ..
 
 // An answer is recorded if it has content, whatever the request looks like.
 func TestDownloads(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	for _, c := range []struct {
 		method         string
 		header         []string
@@ -240,7 +236,7 @@ func TestDownloads(t *testing.T) {
 
 // A player that seeks has one record, but nobody gets a part without a recent record of their own.
 func TestViewersAreRecordedOnce(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	now := event.Time(1)
 	recent := &gate.Viewings{Now: func() event.Time { return now }}
 	const film, song = "00000001-0000-4000-8000-00000000000f", "00000002-0000-4000-8000-00000000000f"
@@ -290,7 +286,7 @@ func (w *watched) Write(b []byte) (int, error) {
 }
 
 func TestDownloadEndsWithTheRight(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	w, long := &watched{httptest.NewRecorder(), p.removeBob}, strings.Repeat(content, 100_000)
 	if err := p.download(w, "GET", long); err != nil || w.Body.Len() >= len(long) || w.Header().Get("Content-Length") != fmt.Sprint(len(long)) {
 		t.Errorf("%d bytes, %v, %v", w.Body.Len(), w.Header(), err)

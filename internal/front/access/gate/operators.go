@@ -16,7 +16,7 @@ var errCombinedFilter = errors.New("from:, in: and the other filters apply to th
 
 // interpret sets the text and the match of a search in which AND, OR and NOT may be operators. typed has its words
 // without the filters, such as from:bob. filters has, for each of these, the index of the word that followed it.
-func (a *Asked) interpret(st *chat.State, typed []string, filters []int) *chat.Refusal {
+func (a *Asked) interpret(typed []string, filters []int) *chat.Refusal {
 	text, hasOperators, combined := slices.Clone(typed), words.HasOperators(a.Text), false
 	for _, at := range filters {
 		previous, next := wordAt(text, at-1), wordAt(text, at)
@@ -31,7 +31,7 @@ func (a *Asked) interpret(st *chat.State, typed []string, filters []int) *chat.R
 		}
 	}
 	a.Text = strings.Join(slices.DeleteFunc(text, func(word string) bool { return word == "" }), " ")
-	how, err := match.Interpret(a.Text, st.Uses(event.Format05))
+	how, err := match.Interpret(a.Text, true)
 	if combined && how.Match == event.MatchAll {
 		how.Doubt = errCombinedFilter
 	} else if combined {

@@ -10,7 +10,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/admin/admintest"
 )
 
 // countingPool counts how often messages are loaded.
@@ -42,7 +41,7 @@ func TestPrefetchIsUsedOnlyWhileItIsCurrent(t *testing.T) {
 		}, 3, 3, "", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &countingPool{pool: newPool(t, admintest.New)}
+			p := &countingPool{pool: newPool(t)}
 			prefetch := gate.For(p, bob).Prefetch()
 			count := func([]history.Message) (int, error) { return c.fitting, nil }
 			ranges := []history.Range{{First: 1, Last: 4}}

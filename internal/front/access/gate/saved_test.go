@@ -9,13 +9,12 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 // Each tab reads its saved searches at a sign-in. Allocations count the work, because folding a name needs one.
 func TestSavedSearchReadsNoOtherAccounts(t *testing.T) {
 	const others, zoe, typed = 300, event.Principal("sip:z1@contoso.test"), `from:"van lee" in:Desk budget`
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	p.Must(t, root, &chat.CreateUser{User: zoe, Info: event.UserInfo{DisplayName: "Zoë van Lee"}})
 	asked, refusal := gate.Ask(p.State(), alice.By, event.Query{Text: typed}, time.UTC)
 	if refusal != nil {

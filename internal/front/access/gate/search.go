@@ -120,15 +120,6 @@ func (s *Search) Record(ask chat.SearchMessages, done func(at event.Offset, hits
 		return
 	}
 	ask.Contents = s.files != nil
-	if !g.pool.State().Uses(event.Format03) { // the older event needs a room
-		if ask.Shown, ask.Everywhere = nil, false; len(ask.Rooms) == 0 && len(rooms) == 0 {
-			done(0, nil, nil)
-			return
-		}
-		if len(rooms) == 0 {
-			rooms = ask.Rooms[:1]
-		}
-	}
 	ask.Rooms, ask.Found = rooms, uint64(len(s.hits))
 	g.submit(&ask, func(o chat.Outcome, err error) {
 		if err != nil {

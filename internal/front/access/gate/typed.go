@@ -95,7 +95,7 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 		return Asked{}, chat.Refuse(chat.CodeTooLarge, "the search names more than %d authors; write a whole name in quotes, or an address", chat.MaxAuthors)
 	}
 	if q.Match == event.MatchBoolean {
-		if refusal := a.interpret(st, text, filters); refusal != nil {
+		if refusal := a.interpret(text, filters); refusal != nil {
 			return Asked{}, refusal
 		}
 	}
@@ -103,7 +103,7 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 }
 
 // Recorded returns the query as the log gets it. A search without words has has:file and is:important as its text,
-// because older formats have no fields for them. With words they are left out, or a removal would not recognise those.
+// because the event has no fields for them. With words they are left out, or a removal would not recognise those.
 func (a *Asked) Recorded() event.Query {
 	var filters []string
 	if a.HasFile {

@@ -11,11 +11,10 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 func TestAsk(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	p.Must(t, root, &chat.CreateUser{User: "sip:z1@contoso.test", Info: event.UserInfo{DisplayName: "Zoë van Lee"}})
 	for i := range chat.MaxAuthors {
 		p.Must(t, root, &chat.CreateUser{User: event.Principal(fmt.Sprintf("sip:u%d@contoso.test", i)), Info: event.UserInfo{DisplayName: "Bob Lee"}})
@@ -73,7 +72,7 @@ func TestSearchWithoutWordsRecordsItsFilters(t *testing.T) {
 }
 
 func TestAskWithOperators(t *testing.T) {
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	for typed, want := range map[string]string{
 		"merger takeover":                  "all: merger takeover",
 		"from:bob merger OR takeover":      "boolean: merger OR takeover",
@@ -150,7 +149,7 @@ func FuzzAsk(f *testing.F) {
 // Across an information barrier, a name that exists gets the same answer as one that does not.
 func TestAskRevealsNoNameAcrossABarrier(t *testing.T) {
 	const robert, gone = event.Principal("sip:rq@contoso.test"), event.Principal("sip:gone@contoso.test")
-	p := newPool(t, admintest.New)
+	p := newPool(t)
 	p.Must(t, root, &chat.CreateUser{User: robert, Info: event.UserInfo{DisplayName: "Robert Quill"}})
 	p.Must(t, root, &chat.CreateUser{User: gone, Info: event.UserInfo{DisplayName: "Gina Gone"}})
 	side := func(name string, members ...event.Principal) event.Principal {

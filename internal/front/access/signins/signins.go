@@ -50,7 +50,7 @@ const (
 // maxWaiting is how many sources that must wait are logged for each sum.
 const maxWaiting = 10
 
-// Recorder collects until Run records. Its methods never wait for the pool. A nil Recorder records nothing.
+// Recorder collects until its jobs record. Its methods never wait for the pool. A nil Recorder records nothing.
 type Recorder struct {
 	lastRefused atomic.Bool // the pool has refused the last command
 
@@ -162,14 +162,7 @@ func (r *Recorder) Closed(user event.Principal, id event.SignInID) {
 	r.closed = append(r.closed, chat.SignOut{User: user, ID: string(id)})
 }
 
-// Run records until ctx ends.
-func (r *Recorder) Run(ctx context.Context) {
-	own := jobs.Runner{Logger: r.logger}
-	own.Run(ctx, r.Jobs()...)
-}
-
-// Jobs returns the work of Run as rows for a node's table of jobs. There are two, because recording may wait for a
-// leader.
+// Jobs returns the recorder's rows for a node's table of jobs. There are two, because recording may wait for a leader.
 func (r *Recorder) Jobs() []jobs.Job {
 	record := func(ctx context.Context) error {
 		r.record(ctx, time.Now(), false)
@@ -220,19 +213,16 @@ func (r *Recorder) record(ctx context.Context, now time.Time, atOnce bool) {
 
 // sendSummaries reports whether the pool has answered all summaries.
 func (r *Recorder) sendSummaries(ctx context.Context) bool {
+	if st := r.pool.State(); st.Offset() == 0 || st.Outdated() { // a refusal would lose those that the file had
+		return false
+	}
 	r.mu.Lock()
 	unsent := r.unsent
 	r.mu.Unlock()
 	for _, sum := range unsent {
 		request := r.request(&sum.Refusals)
 		request.ID = sum.ID
-		switch st := r.pool.State(); {
-		case st.Offset() == 0: // the format is not known yet
-			return false
-		case !st.Uses(event.Format03):
-			r.logger.Warn("sign-ins were refused; the event log has them once all nodes run version 0.3",
-				slog.Any("attempts", sum.Refusals.Attempts))
-		case !r.submit(ctx, request):
+		if !r.submit(ctx, request) {
 			return false
 		}
 		r.mu.Lock()

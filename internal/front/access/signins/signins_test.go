@@ -153,3 +153,26 @@ func TestRefusalsOutlastAKill(t *testing.T) {
 		t.Errorf("%d commands have recorded %+v", p.commands, p.sums)
 	}
 }
+
+// An outdated pool refuses the command, and a summary that was refused is not sent again.
+func TestRefusalsWaitWhileThePoolIsOutdated(t *testing.T) {
+	p := &pool{t: t, state: chat.NewState()}
+	fold := func(e event.Event) {
+		t.Helper()
+		if err := p.state.FoldDrafts([]event.Draft{{Event: e}}, 1); err != nil {
+			t.Fatal(err)
+		}
+	}
+	fold(&event.PoolFormed{Domain: "contoso.test", Format: event.Format06})
+	r := New("n1", p, slog.New(slog.DiscardHandler))
+	r.Refused(event.DoorPage, event.CauseWrong, name(0), "192.0.2.1:1")
+	r.Flush(t.Context())
+	if p.commands != 0 {
+		t.Errorf("the outdated pool got %d commands", p.commands)
+	}
+	fold(&event.FormatRaised{Format: event.PreviousFormat})
+	r.Flush(t.Context())
+	if len(p.sums) != 1 {
+		t.Errorf("%d summaries were recorded, want 1", len(p.sums))
+	}
+}

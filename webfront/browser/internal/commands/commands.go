@@ -144,16 +144,3 @@ func (c *Client) LogEnd(ctx context.Context, user event.Principal) event.Offset 
 	end, _ := c.QueryLeader(ctx, c.Origin(user, "")) // a refusal also has the end
 	return end
 }
-
-// Spared reports whether err is a refusal at a limit, and a mark of the user was forgotten to make room.
-func (c *Client) Spared(ctx context.Context, user event.Principal, err error) bool {
-	if !errors.Is(err, chat.ErrTooLarge) {
-		return false
-	}
-	cmd := c.pool.State().SpareMark(user)
-	if cmd == nil {
-		return false
-	}
-	out, err := c.Give(ctx, c.Origin(user, ""), cmd)
-	return err == nil || errors.Is(err, chat.ErrNotFound) && c.Reach(ctx, out.Offset) == nil // another request was faster
-}

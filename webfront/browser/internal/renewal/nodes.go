@@ -81,7 +81,7 @@ func (r *Renewer) consultLeader(ctx context.Context, q query) (verdict, error) {
 // fails if one of them may be using the refresh token.
 func (r *Renewer) askFormerLeaders(ctx context.Context, q query) (event.Time, error) {
 	st, since := r.Pool.State(), event.Time(r.leadsSince.Load())
-	if !st.Uses(event.Format06) || since != 0 && time.Duration(r.Now()-since).Abs() > handover {
+	if since != 0 && time.Duration(r.Now()-since).Abs() > handover {
 		return 0, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, commands.CatchUp)

@@ -82,8 +82,6 @@ func (r *Renewer) Round(ctx context.Context) error {
 	r.lifetime.Store(new(jobs.BeyondLeadership(ctx)))
 	leadsSince := event.Time(r.leadsSince.Load())
 	switch {
-	case !r.Pool.State().Uses(event.Format05):
-		return jobs.ErrNotDue
 	case leadsSince == 0:
 		r.leadsSince.Store(int64(r.Now()))
 		return jobs.ErrNotDue
@@ -100,7 +98,7 @@ func (r *Renewer) Round(ctx context.Context) error {
 // WatchLeader notes that another node leads. So after an ordinary election this node need not renew all sign-ins,
 // which could exceed the provider's rate limit.
 func (r *Renewer) WatchLeader(ctx context.Context) error {
-	if r.Leads() || !r.Pool.State().Uses(event.Format05) {
+	if r.Leads() {
 		return jobs.ErrNotDue
 	}
 	now := r.Now()
@@ -201,20 +199,18 @@ func (r *Renewer) confirmation(
 	revoked := r.Vault.KeyStates()([]byte(in.Sealed)) == passwords.KeyRevoked
 	tokenUsedUp := isNew && !r.Provider.KeepsUsedTokens()
 	confirm := &chatcmd.ConfirmSignIn{
-		User: in.User, ID: in.SignIn, Expires: now + event.Time(lifetimes.Lease()), RefreshSeconds: next.Seconds,
+		User: in.User, ID: in.SignIn, RefreshSeconds: next.Seconds,
+		Lease: now + event.Time(lifetimes.Lease()), Expires: in.Renewal.Ends,
 	}
 	if !isNew && next.Seconds == 0 {
 		confirm.RefreshSeconds = in.Renewal.RefreshSeconds
 	}
-	lease, until := confirm.Expires, ValidUntil(in)
+	until := ValidUntil(in)
 	expiryMoves := until < in.Renewal.Ends && lifetimes.NeedsExtension(time.Duration(until-now))
-	if st.Uses(event.Format06) {
-		confirm.Lease, confirm.Expires = lease, in.Renewal.Ends
-	}
-	if end := endAtProvider(in, next, isNew, now); end > now && end < min(lease, in.Renewal.Ends) {
+	if end := endAtProvider(in, next, isNew, now); end > now && end < min(confirm.Lease, in.Renewal.Ends) {
 		confirm.Expires, expiryMoves = end, end != until
 	}
-	expiryMoves = expiryMoves || confirm.Lease != 0 && in.Renewal.Lease == 0 // it began before the upgrade
+	expiryMoves = expiryMoves || in.Renewal.Lease == 0 // a sign-in from before format 0.6 has no lease yet
 	confirm.Groups = r.Provider.ClaimFor(st, in.User, groups)
 	groupsDiffer := st.ClaimNeedsEvent(in.User, confirm.Groups)
 	if !tokenUsedUp && !revoked && !expiryMoves && !groupsDiffer {

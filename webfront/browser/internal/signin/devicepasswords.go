@@ -35,9 +35,6 @@ func (s *Service) IssueDevicePassword(c *FactorRequest) error {
 	}
 	st, user := s.cfg.Pool.State(), c.SignedIn.User
 	switch {
-	case !st.Uses(event.Format05):
-		return chat.Refuse(chat.CodeUnsupported,
-			"device passwords are available when an administrator has finished the upgrade of this server")
 	case s.cfg.Vault == nil:
 		return chat.Refuse(chat.CodeUnsupported,
 			"this server cannot store device passwords, because it has no signing_key: ask an administrator")

@@ -75,7 +75,7 @@ type RecoveryCodes struct {
 func (s *Service) ListFactors(c *FactorRequest) error {
 	st := s.cfg.Pool.State()
 	own := OwnFactors{Factors: []ownFactor{}, Required: st.NeedsFactor(c.SignedIn.User)}
-	own.NeedsLink = s.needsLink(&c.SignedIn)
+	own.NeedsLink = c.SignedIn.FreshButForFactor(s.Now())
 	for _, x := range st.Factors(c.SignedIn.User) {
 		if x.Type == event.FactorRecovery {
 			own.RecoveryCodes = x.CodesLeft()
@@ -87,10 +87,6 @@ func (s *Service) ListFactors(c *FactorRequest) error {
 }
 
 func (s *Service) mayChangeFactors(c *FactorRequest) error {
-	if s.cfg.Pool.State().CheckFormat(&event.FactorAdded{}) != nil { // its text is for operators, and names nodes
-		return chat.Refuse(chat.CodeUnsupported,
-			"second factors are available when an administrator has finished the upgrade of this server")
-	}
 	if !c.SignedIn.Fresh(s.Now()) {
 		return chat.RefuseStale(c.SignedIn.User, "a change of second factors")
 	}

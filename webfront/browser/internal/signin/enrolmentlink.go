@@ -19,20 +19,12 @@ var (
 	errLinkOfAnother = chat.Refuse(chat.CodeForbidden, "this link is for another account")
 )
 
-// needsLink reports whether the provider has just failed to confirm a sign-in. A pool has no links until its upgrade
-// is finished, so such a sign-in may enrol there: its user would have no other way.
-func (s *Service) needsLink(in *chat.SignedIn) bool {
-	return in.FreshButForFactor(s.Now()) && s.cfg.Pool.State().Uses(event.Format06)
-}
-
 // mayEnrol refuses a sign-in that cannot enrol a factor without a link.
 func (s *Service) mayEnrol(c *FactorRequest) error {
-	if s.needsLink(&c.SignedIn) {
+	if c.SignedIn.FreshButForFactor(s.Now()) { // the provider has just failed to confirm the sign-in
 		return errNeedsLink
 	}
-	err := s.mayChangeFactors(c)
-	becomesFresh := commands.Breaks(err, chat.RuleFreshSignIn) && c.SignedIn.FreshButForFactor(s.Now())
-	if err != nil && !becomesFresh {
+	if err := s.mayChangeFactors(c); err != nil {
 		return err
 	}
 	return s.cfg.Pool.State().CheckFirstFactor(&c.SignedIn)

@@ -20,9 +20,6 @@ func (s *Service) groupsOfNewcomer(r *http.Request, user event.Principal, who *p
 		return claim, nil
 	}
 	s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, user, r.RemoteAddr)
-	if err := st.CheckFormat(&event.GroupsClaimed{}); err != nil {
-		return claim, err
-	}
 	return claim, chat.Refuse(chat.CodeForbidden,
 		"%s does not send your groups, so you cannot sign in: ask an administrator", s.cfg.Provider.Name())
 }

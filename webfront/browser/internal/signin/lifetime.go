@@ -29,10 +29,8 @@ func (s *Service) setExpiry(in *chat.SignIn) time.Duration {
 		return lifetime
 	}
 	in.Renewal.Ends = now + event.Time(lifetime)
-	in.Expires = min(in.Renewal.Ends, now+event.Time(lifetimes.Lease()))
-	if s.cfg.Pool.State().Uses(event.Format06) {
-		in.Renewal.Lease, in.Expires = in.Expires, in.Renewal.Ends
-	}
+	in.Renewal.Lease = min(in.Renewal.Ends, now+event.Time(lifetimes.Lease()))
+	in.Expires = in.Renewal.Ends
 	return lifetime
 }
 
@@ -42,7 +40,7 @@ func (s *Service) End(in *chat.SignedIn) (ends, warnFrom event.Time) {
 	if in.Door == event.DoorProvider && s.cfg.Provider != nil {
 		lifetimes := s.cfg.Provider.Lifetimes()
 		switch left := time.Duration(ends - s.Now()); {
-		case in.Sealed == "" && s.cfg.Pool.State().Uses(event.Format05): // an earlier release may have given it longer
+		case in.Sealed == "": // an earlier release may have given it longer
 			ends = min(ends, in.Since+event.Time(lifetimes.WithoutRenewal))
 		case ends >= in.Renewal.Ends:
 		case left < lifetimes.OutageGrace/4: // renewals have failed for long, or the provider's session ends

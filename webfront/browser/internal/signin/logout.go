@@ -39,9 +39,6 @@ func (s *Service) LogOutByProvider(w http.ResponseWriter, r *http.Request) error
 	end := &chatcmd.EndProviderSignIns{
 		SignIns: signInsNamedBy(s.cfg.Pool.State(), issuer, logout), Reason: event.SignOutProviderLogout,
 	}
-	if !s.cfg.Pool.State().Uses(event.Format05) {
-		return chat.Refuse(chat.CodeUnavailable, "back-channel logout works after `parley pool upgrade finish`")
-	}
 	origin.ID = chat.HashID("back-channel logout", issuer, logout.ID)
 	out, err := s.cfg.Pool.Give(ctx, origin, end)
 	if err != nil {

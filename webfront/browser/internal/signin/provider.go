@@ -168,14 +168,12 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 		const text = "%s does not confirm that you have just signed in: ask an administrator (claim auth_time)"
 		return chat.Refuse(chat.CodeForbidden, text, s.cfg.Provider.Name())
 	}
-	if who.SecondFactor && st.Uses(event.Format04) && in.Scheme != chat.SchemeFreshUnconfirmed {
+	if who.SecondFactor && in.Scheme != chat.SchemeFreshUnconfirmed {
 		in.Factor.Type = event.FactorProvider
 	}
-	if st.Uses(event.Format05) {
-		in.Renewal = chat.Renewal{Session: who.Session, RefreshSeconds: who.RefreshToken.Seconds}
-		if who.RefreshToken.Value != "" && s.cfg.Vault != nil && s.cfg.Vault.CheckSealing() == nil {
-			in.RefreshToken = renewal.Seal(s.cfg.Vault, st, who.Subject, who.RefreshToken.Value)
-		}
+	in.Renewal = chat.Renewal{Session: who.Session, RefreshSeconds: who.RefreshToken.Seconds}
+	if who.RefreshToken.Value != "" && s.cfg.Vault != nil && s.cfg.Vault.CheckSealing() == nil {
+		in.RefreshToken = renewal.Seal(s.cfg.Vault, st, who.Subject, who.RefreshToken.Value)
 	}
 	return s.start(w, r, st, user, in)
 }

@@ -2,11 +2,9 @@ package signin
 
 import (
 	"cmp"
-	"errors"
 	"net"
 	"net/http"
 	"strings"
-	"time"
 
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
@@ -93,21 +91,8 @@ func (s *Service) begin(
 	in.ID, in.SHA256, in.Address, in.Client = t.ID(), t.Shared().Sum(), signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())
 	o := s.cfg.Pool.Origin(user, chat.EndpointOf(in.Door, in.ID))
 	o.Proven = st.Offset()
-	account, _ := st.User(user)
-	first, cmd, err := st.SignInCommands(user, in, t.Proof(&account.Secret), event.Time(time.Now().UnixNano()))
-	if err != nil {
-		return t, err
-	}
-	for _, c := range first {
-		if _, err := s.cfg.Pool.Give(r.Context(), o, c); err != nil && !errors.Is(err, chat.ErrNotFound) {
-			return t, err
-		}
-	}
 	o.ID = id
-	out, err := s.cfg.Pool.Give(r.Context(), o, cmd)
-	for s.cfg.Pool.Spared(r.Context(), user, err) {
-		out, err = s.cfg.Pool.Give(r.Context(), o, cmd)
-	}
+	out, err := s.cfg.Pool.Give(r.Context(), o, in)
 	t.At = out.Offset
 	_, recorded := s.cfg.Pool.State().SignIn(user, in.ID)
 	switch {
@@ -121,8 +106,6 @@ func (s *Service) begin(
 	case commands.Breaks(err, chat.RuleEnded):
 		s.cfg.SignIns.Refused(in.Door, event.CauseWrong, user, r.RemoteAddr)
 		err = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the account has just been changed: sign in again"}
-	case errors.Is(err, chat.ErrTooLarge) && cmd != chat.Command(in):
-		err = chat.Refuse(chat.CodeTooLarge, "%s has %d sign-ins, tokens and other settings, which is the maximum: revoke a token, or stop following a room", user.Address(), chat.MaxSettings)
 	}
 	return t, err
 }

@@ -52,7 +52,7 @@ func (t *Ticket) find(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	if st.LacksFactor(&in) || in.Door == event.DoorEnrolment || st.CheckGuestDate(in.User, now) != nil {
 		return in, false
 	}
-	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
+	// Version 0.2 also stored a sign-in whose password was replaced after it was checked. Later ones have no proof.
 	account, _ := st.User(in.User)
 	return in, in.Proof == "" || in.Proof == t.Proof(&account.Secret)
 }
