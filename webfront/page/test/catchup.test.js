@@ -10,8 +10,8 @@ import { isFinished, roomRows } from "../client/reading/summary.js";
 import { Marks } from "../client/reading/marks.js";
 import { State } from "../client/shell/state.js";
 
-function desk(me = { ...alice, format_06: true }) {
-  const state = new State(me);
+function desk() {
+  const state = new State(alice);
   const rooms = {
     plain: {},
     read: { read: 3 },
@@ -68,26 +68,15 @@ test("all of 1,001 rooms are marked as they were at the click, and all are undon
   assert.equal(await marked, true);
   await marks.undo();
   assert.deepEqual(requests.slice(1), [
-    ["/catch-up", { rooms: { r1000: 3 }, keep_mentions: true }],
+    ["/catch-up", { rooms: { r1000: 3 }, keep_urgent: true }],
     ["/catch-up/undo", { rooms: [{ part: 1 }] }],
     ["/catch-up/undo", { rooms: [{ part: 2 }] }],
   ]);
   assert.equal(marks.undoable, 0);
 });
 
-test("before the upgrade is finished, mentions are kept and threads are read, without undo", async (t) => {
-  const { state, marks } = desk(alice);
-  const requests = recordRequests(t);
-  assert.equal(await marks.readAll(state.known(["plain", "named", "replies"]), { keepUrgent: true }), false);
-  assert.deepEqual(requests, [
-    ["/read", { rooms: { plain: 3 } }],
-    ["/rooms/named/read", { id: 3, skipped: [2], visit: true }],
-    ["/rooms/replies/posts/1/thread", { read: 4 }],
-  ]);
-});
-
 test("topic feeds are marked up to the newest match that the tab knows, and Undo includes them", async (t) => {
-  const { state, marks } = desk({ ...alice, format_06: true, format_07: true });
+  const { state, marks } = desk();
   const requests = recordRequests(t, { topic_feeds: { bonds: 5 } });
   state.matches.take({ bonds: { rooms: { plain: [[2, 70]], named: [[1, 60]] } } }, false, () => false);
   await marks.readAll(state.known(["plain"]), { topicFeeds: ["bonds", "empty"], keepUrgent: true });
@@ -96,17 +85,6 @@ test("topic feeds are marked up to the newest match that the tab knows, and Undo
     ["/catch-up", { rooms: { plain: 3 }, keep_urgent: true }],
     ["/catch-up", { topic_feeds: { bonds: 70 } }],
     ["/catch-up/undo", { topic_feeds: { bonds: 5 } }],
-  ]);
-});
-
-test("in format 0.6, the tab itself names the urgent matches that are kept", async (t) => {
-  const { state, marks } = desk();
-  const requests = recordRequests(t);
-  state.matches.take({ important: { urgent: true, rooms: { plain: [[2, 70]] } } }, false, () => false);
-  await marks.readAll(state.known(["plain", "named"]), { keepUrgent: true });
-  assert.deepEqual(requests, [
-    ["/rooms/plain/read", { id: 3, skipped: [2], visit: true }],
-    ["/catch-up", { rooms: { named: 3 }, keep_mentions: true }],
   ]);
 });
 

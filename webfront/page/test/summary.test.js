@@ -99,7 +99,6 @@ test("while the server counts, the read marker passes nothing that the room has 
 
 test("while the stream does not name all urgent matches, the server keeps those that a jump passes", async () => {
   const { state, marks, count, sent, lobby } = desk({ last: 50, read: 10 });
-  state.me.format_07 = true;
   count({ important: { lobby: [40, 50] } }, { more: true });
   marks.read(lobby, 12);
   assert.deepEqual(await sent(), { id: 12 });
@@ -112,7 +111,6 @@ test("while the stream does not name all urgent matches, the server keeps those 
 
 test("while the server counts, a mention in a room that is not the user's clears no earlier urgent match", async () => {
   const { state, marks, sent } = desk({ last: 5, read: 5, visitor: true });
-  state.me.format_07 = true;
   state.mentions.set("lobby", [4]);
   marks.saw("lobby", [4]);
   assert.deepEqual(await sent(), { id: 4, seen: [4], visit: true, unshown_from: 1 });
@@ -120,7 +118,6 @@ test("while the server counts, a mention in a room that is not the user's clears
 
 test("a folded reply that the stream has not named stays skipped until it was in view", async () => {
   const { state, marks, count, sent, lobby } = desk({ last: 9, folds: true, folded: [[3, 3]] });
-  state.me.format_07 = true;
   count({ important: { lobby: [9] } }, { more: true });
   marks.read(lobby, 5);
   state.setRoom({ ...lobby }); // it forgets the folded replies before the read marker

@@ -33,7 +33,7 @@ export function compactItem({ state, list }) {
     wear(state.me);
     list.show();
   };
-  return state.me.format_06 && { name: say("Compact"), icon: "menu", checked, run };
+  return { name: say("Compact"), icon: "menu", checked, run };
 }
 
 /** @param {(module: typeof import("./accountforms.js")) => unknown} use */

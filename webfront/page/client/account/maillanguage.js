@@ -9,10 +9,10 @@ const storageKey = "parley reported language";
  * write an event at every sign-in.
  * @param {import("../server/api.js").Me} me
  */
-export async function reportLanguage({ preferences = {}, format_06: keepsLanguage }) {
+export async function reportLanguage({ preferences = {} }) {
   const language = document.documentElement.lang;
   const isNew = !preferences.client_language || localStorage.getItem(storageKey) !== language;
-  if (!keepsLanguage || preferences.language || !isNew) {
+  if (preferences.language || !isNew) {
     return;
   }
   try {

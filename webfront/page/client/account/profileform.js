@@ -83,13 +83,13 @@ export function showProfileForm(state) {
   const titleHint = me.fixed_title ? say("Your organisation sets it.") : say("What you do, such as Accountant.");
   const title = textField("jobtitle", say("Title"), { value: me.title ?? "", readonly: me.fixed_title }, titleHint);
   const status = textField("statustext", say("Status"), { value: currentStatus(me) }, say("Such as: back on Monday."));
-  const end = me.format_06 ? statusEndField(status.input.value ? me.status_until : undefined) : undefined;
+  const end = statusEndField(status.input.value ? me.status_until : undefined);
   const note = el("p", { class: "dim" }, say("Colleagues see your profile. It is recorded like a message."));
-  form(say("Profile"), [picture.view, name?.view, title.view, status.view, end?.view, note], async () => {
+  form(say("Profile"), [picture.view, name?.view, title.view, status.view, end.view, note], async () => {
     await picture.save();
     const texts = {
       status: status.input.value,
-      status_until: status.input.value && end?.value(),
+      status_until: status.input.value && end.value(),
       ...(!me.fixed_title && { title: title.input.value }),
     };
     state.me = await sendForm("PATCH", "/me/profile", { ...texts, name: name?.input.value.trim() || undefined });

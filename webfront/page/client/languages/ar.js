@@ -440,7 +440,6 @@ export const words = {
   "NOT only narrows a search. Add a word that the messages must have.": "تضيّق NOT البحث فقط. أضف كلمة يجب أن ترد في الرسائل.",
   "To exclude a word with NOT, write the other words in lower case.": "لاستبعاد كلمة باستخدام NOT، اكتب الكلمات الأخرى بأحرف صغيرة.",
   "Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.": "تنطبق عوامل التصفية مثل from: على البحث كله. استخدمها دون OR أو NOT أو أقواس.",
-  "AND, OR and NOT work once an administrator has finished the upgrade.": "تعمل AND وOR وNOT بعد أن يُكمل المسؤول الترقية.",
   "A search can have at most {0} words or phrases.": "الحد الأقصى للكلمات أو العبارات في البحث هو {0}.",
   "This search is too long, or has too many brackets.": "هذا البحث طويل جدًا أو فيه أقواس كثيرة.",
   "Only round brackets group words.": "لا تُجمَع الكلمات إلا بالأقواس الهلالية.",

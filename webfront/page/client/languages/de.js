@@ -440,7 +440,6 @@ export const words = {
   "NOT only narrows a search. Add a word that the messages must have.": "NOT schränkt eine Suche nur ein. Ergänzen Sie ein Wort, das vorkommen muss.",
   "To exclude a word with NOT, write the other words in lower case.": "Um mit NOT ein Wort auszuschließen, schreiben Sie die anderen Wörter klein.",
   "Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.": "Filter wie from: gelten für die ganze Suche. Verwenden Sie sie ohne OR, NOT und Klammern.",
-  "AND, OR and NOT work once an administrator has finished the upgrade.": "AND, OR und NOT wirken erst, wenn ein Administrator das Upgrade abgeschlossen hat.",
   "A search can have at most {0} words or phrases.": "Eine Suche kann höchstens {0} Wörter oder Wendungen enthalten.",
   "This search is too long, or has too many brackets.": "Diese Suche ist zu lang oder hat zu viele Klammern.",
   "Only round brackets group words.": "Nur runde Klammern gruppieren Wörter.",

@@ -20,7 +20,7 @@ export function laterItems(chat, room, m) {
     entryOf(state.me.preferences?.saved, saved)
       ? { name: say("Remove from saved"), icon: "bookmark", run: () => changeSaved("unsave", saved) }
       : kept && { name: say("Save for later"), icon: "bookmark", run: () => changeSaved("save", saved) },
-    kept && state.me.format_07 && { name: say("Remind me"), icon: "clock", run: remind },
+    kept && { name: say("Remind me"), icon: "clock", run: remind },
     kept && { name: say("Forward"), icon: "forward", run: forward },
   ];
 }

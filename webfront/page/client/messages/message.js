@@ -117,7 +117,7 @@ export function addActions(view, m, room, me, on) {
 }
 
 /**
- * @param {Message} m @param {Room} room @param {Person & {format_06?: boolean}} me @param {MessageActions} on
+ * @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on
  * @returns {import("../base/parts.js").Item[]}
  */
 function more(m, room, me, on) {
@@ -129,7 +129,7 @@ function more(m, room, me, on) {
       on.tell(say("The browser does not let this page copy."));
     }
   };
-  const canBeUnread = !m.in_thread || (Boolean(me.format_06) && m.by.address !== me.address);
+  const canBeUnread = !m.in_thread || m.by.address !== me.address;
   return [
     pinItem(m, room, on),
     ...on.laterItems(m, room),

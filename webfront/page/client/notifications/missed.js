@@ -78,7 +78,7 @@ export class MissedMessages {
     }
     const endsCounting = t.type === "topic_counts" && state.matches.counting && !t.counting;
     if (this.#known && (t.type === "state" || endsCounting)) {
-      const wait = t.type === "state" && t.me.topic_feeds ? timeToCount : timeToSee;
+      const wait = t.type === "state" ? timeToCount : timeToSee;
       clearTimeout(this.#timer);
       this.#timer = setTimeout(() => this.#announce().catch(() => {}), wait); // the side bar shows them anyway
     }

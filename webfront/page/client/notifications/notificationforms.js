@@ -48,10 +48,10 @@ export function chooseNotifications(chat) {
   const note = say(
     "This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.",
   );
-  const { email, format_05 } = chat.state.me;
+  const { email } = chat.state.me;
   const byMail = el("input", { type: "checkbox", checked: !now.no_mail });
   const mailLabel = say("Send a mail to {0} when I miss a mention or a direct message", email ?? "");
-  const mail = chat.offer.missed_mail && email && format_05 && el("label", { class: "check" }, byMail, " ", mailLabel);
+  const mail = chat.offer.missed_mail && email && el("label", { class: "check" }, byMail, " ", mailLabel);
   form(
     say("Notifications"),
     [here.view, sound.view, mail, level.view, words.view, el("p", { class: "dim" }, note)],

@@ -7,8 +7,8 @@ import { idleFor, onUserReturn } from "../reading/watching.js";
 const checkEvery = 20_000; // milliseconds
 const lastInputKey = "parley last input"; // of all tabs, which share one sign-in
 
-/** @param {() => boolean} supported by the pool's format @param {AbortSignal} signal ends with the sign-in */
-export function reportAway(supported, signal) {
+/** @param {AbortSignal} signal ends with the sign-in */
+export function reportAway(signal) {
   /** @type {boolean | null} */
   let reported = null;
   const check = () => {
@@ -21,7 +21,7 @@ export function reportAway(supported, signal) {
       // The storage is full: each tab speaks for itself.
     }
     const away = now - lastInput >= idleAfter;
-    if (away !== reported && supported()) {
+    if (away !== reported) {
       reported = away;
       ask("PUT", "/me/presence", { away }).catch(() => (reported = null));
     }

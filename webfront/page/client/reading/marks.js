@@ -187,7 +187,7 @@ export class Marks {
 
   /** @param {import("../server/api.js").Told} t is any event of the stream */
   heard(t) {
-    if (t.type === "state" && t.me?.topic_feeds) {
+    if (t.type === "state") {
       this.state.matches.counting = true;
       t.rooms?.forEach((r) => r.folded && this.#noteUnshown(r.id, r.folded[0][0]));
     } else if (t.type === "topic_counts") {
@@ -247,9 +247,9 @@ export class Marks {
 
   /** @param {Room} room @returns the id from which the server has to keep urgent matches; Infinity: this tab can */
   #unshownFrom(room) {
-    const { me, matches } = this.state;
+    const { matches } = this.state;
     // In the user's own rooms, the read marker waits until the stream has counted.
-    if (!me.format_07 || !(matches.lacksUrgent || (room.visitor && matches.counting))) {
+    if (!(matches.lacksUrgent || (room.visitor && matches.counting))) {
       return Infinity;
     }
     return room.visitor ? 1 : (this.#firstUnshown.get(room.id) ?? Infinity);
@@ -302,7 +302,6 @@ export class Marks {
     m.at = Date.now();
     m.told = told;
     this.#unreported.delete(id);
-    // A node of an earlier version refuses what it does not know.
     const read = {
       id: upTo,
       ...(skipped.length > 0 && { skipped }),
@@ -369,7 +368,7 @@ export class Marks {
     try {
       const { sendRead } = await import("./catchuprequests.js");
       await Promise.all([this.flush(), this.on.flushThreads()]); // what the user has really read is not undone
-      for await (const request of sendRead(this.state, upTo, positions, keepUrgent)) {
+      for await (const request of sendRead(upTo, positions, keepUrgent)) {
         undo.push(request);
       }
       if (upTo.has(this.held)) {

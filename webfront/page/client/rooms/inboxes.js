@@ -43,18 +43,14 @@ export class Inboxes {
   icons = this.#links.filter((_, i) => !this.places[i].short);
   view = el("div", { class: "inboxes" }, ...this.#links.filter((link) => !this.icons.includes(link)));
 
-  /**
-   * @param {ReturnType<typeof import("../reading/summary.js").summarize>} summary
-   * @param {boolean} hasTopicFeeds false until the pool's upgrade is finished
-   */
-  show(summary, hasTopicFeeds) {
+  /** @param {ReturnType<typeof import("../reading/summary.js").summarize>} summary */
+  show(summary) {
     this.places.forEach(({ key, href }, i) => {
       const [link, counts] = [this.#links[i], summary[key]];
       const words = [counts.unread > 0 && say("{0} unread", counts.unread)];
       if (key === "allUnread" && counts.urgent > 0) {
         words.push(say("{0} urgent", counts.urgent));
       }
-      link.hidden = key === "important" && !hasTopicFeeds;
       link.ariaCurrent = href === location.hash ? "page" : null;
       link.classList.toggle("unread", counts.unread > 0);
       link.setAttribute("aria-description", words.filter(Boolean).join(", "));

@@ -43,7 +43,6 @@ export function roomActions(chat, room) {
   const archive = room.read_only ? say("Reopen room") : say("Archive room");
   return [
     room.may_add && { name: say("Add people"), icon: "users", run: () => addColleagues(chat, room) },
-    room.manager &&
-      chat.state.me.format_05 && { name: archive, icon: "archive", run: () => toggleArchived(chat, room) },
+    room.manager && { name: archive, icon: "archive", run: () => toggleArchived(chat, room) },
   ];
 }

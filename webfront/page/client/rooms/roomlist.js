@@ -79,9 +79,9 @@ export class RoomList {
     this.#addSection("favourites", "favourites", say("Favourites"));
     this.rooms = this.#addSection("rooms", "rooms", say("Rooms"));
     this.rooms.header.append(menuButton("more", say("Options of the list"), () => this.#menu()));
-    this.newSection = action("folder", say("New section"), () => this.#createSection());
+    const newSection = action("folder", say("New section"), () => this.#createSection());
     const createRoom = action("plus", say("Create room"), () => editOrCreateRoom(chat, null));
-    this.rooms.view.append(...(chat.state.me.guest ? [] : [createRoom]), this.newSection);
+    this.rooms.view.append(...(chat.state.me.guest ? [] : [createRoom]), newSection);
     for (const part of [this.rooms, this.#addSection("direct", "direct", say("Direct messages"))]) {
       part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(chat, room, "")));
     }
@@ -148,7 +148,7 @@ export class RoomList {
   /** @param {Room} room @param {Element} anchor of the next menu @returns {import("../base/parts.js").Item} */
   moveItem(room, anchor) {
     const run = () => withOwnSections((own) => own.openMoveMenu(this.chat, room.id, anchor));
-    return this.chat.state.me.format_06 && !room.visitor && { name: say("Move to section"), icon: "folder", run };
+    return !room.visitor && { name: say("Move to section"), icon: "folder", run };
   }
 
   /** @param {string} key of a section */
@@ -213,7 +213,7 @@ export class RoomList {
     });
     frame.shown?.listChanged?.();
     const summary = summarize(state);
-    this.inboxes.show(summary, Boolean(this.chat.topicFeeds.find("important")));
+    this.inboxes.show(summary);
     this.links.forEach((link) => (link.ariaCurrent = link.hash === location.hash ? "page" : null));
     this.#pointToUnread(summary.elsewhere);
     frame.count(summary.badge);
@@ -221,12 +221,10 @@ export class RoomList {
 
   /** @param {Record<string, Room[]>} sections @returns the lines that stand for unread messages, in their order */
   #drawSections(sections) {
-    const { me } = this.chat.state;
     const focused = this.all.querySelector(":focus");
     const limit = this.#lineLimit || firstLines;
     this.ownSections.forEach((section) => this.#prepareOwnSection(section));
     this.#parts.forEach((_, key) => key in sections || this.#parts.delete(key));
-    this.newSection.hidden = !me.format_06;
     const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
     const [waiting, ...others] = drawn.map(({ view }) => view);
     renew(this.all, waiting, this.chat.topicFeeds.view, ...others, this.invite);
@@ -257,7 +255,7 @@ export class RoomList {
     const waiting = rooms.filter((r) => r.id !== state.current && this.#isUnread(r));
     part.view.hidden = rooms.length === 0 && part !== this.rooms && (unreadOnly || key !== ownKey(part.id));
     renew(part.items, ...(this.switcher.active ? [] : shown.slice(0, limit)).map((r) => this.item(r)));
-    if (part.id && state.me.format_06) {
+    if (part.id) {
       part.showToggle(collapsed, sectionCounts(state, collapsed ? waiting : []));
     }
     const unreadLines = waiting.flatMap((r) => {
@@ -421,11 +419,7 @@ export class RoomList {
       { name: say("Mark all as read"), icon: "check", run: () => markAllAsRead(this.chat) },
       { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
       compactItem(this.chat),
-      this.chat.state.me.format_06 && {
-        name: say("New section"),
-        icon: "folder",
-        run: () => this.#createSection(),
-      },
+      { name: say("New section"), icon: "folder", run: () => this.#createSection() },
     ];
   }
 

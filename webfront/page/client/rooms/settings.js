@@ -158,7 +158,7 @@ export async function editRoom({ state: { me }, offer }, id, field) {
   /** @type {[Choice[], Choice[], Details | null]} */
   const [places, addIns, old] = await Promise.all([
     ask("GET", "/categories"),
-    ask("GET", "/add-ins").catch(() => []), // a node of release 0.5 lacks the route
+    ask("GET", "/add-ins"),
     id ? ask("GET", roomPath(id)) : null,
   ]);
   if (old && !places.some((p) => p.id === old.category_id)) {

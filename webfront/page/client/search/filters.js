@@ -170,7 +170,7 @@ export function filterBar(filters, state, change) {
     lacks("after") && adder("after", "clock", dayPicker),
     lacks("before") && adder("before", "clock", dayPicker),
     lacks("has") && switchOn(["has", "file"], "clip"),
-    lacks("is") && Boolean(state.me.topic_feeds) && switchOn(["is", "important"], "alert"),
+    lacks("is") && switchOn(["is", "important"], "alert"),
   );
 }
 

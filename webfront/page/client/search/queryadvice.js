@@ -13,7 +13,6 @@ export function queryAdvice(explanation) {
     ["NOT only narrows", say("NOT only narrows a search. Add a word that the messages must have.")],
     ["all words are in capitals", say("To exclude a word with NOT, write the other words in lower case.")],
     ["whole search", say("Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.")],
-    ["upgrade finish", say("AND, OR and NOT work once an administrator has finished the upgrade.")],
     ["words to find; the", say("A search can have at most {0} words or phrases.", maximum)],
     ["the maximum is", say("This search is too long, or has too many brackets.")],
     ["only round brackets", say("Only round brackets group words.")],

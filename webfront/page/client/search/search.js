@@ -78,7 +78,6 @@ export class Search {
     };
     this.tools = button(say("Save as topic feed"), () => saveAsTopicFeed(written({ words: box.value, filters })), {
       class: "save-search",
-      hidden: !state.me.topic_feeds,
     });
     this.tools.prepend(icon("feed"));
     this.view = el(

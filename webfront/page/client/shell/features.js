@@ -65,7 +65,7 @@ function addPanelTabs(chat) {
 function addAccountItems(chat) {
   const { offer } = chat;
   chat.frame.account.push(() => [
-    chat.state.me.format_05 && { name: say("Profile"), icon: "user", run: () => editProfile(chat.state) },
+    { name: say("Profile"), icon: "user", run: () => editProfile(chat.state) },
     chat.state.me.notes && { name: say("Notes to myself"), icon: "edit", run: () => chat.writeTo(chat.state.me) },
     { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(chat) },
     ...accountItems(chat),

@@ -20,7 +20,7 @@ export function listenToPage(chat) {
   addEventListener("popstate", (e) => e.state && addressChanged(chat, e), { signal });
   addEventListener("pagehide", () => chat.rememberPlace(), { signal });
   document.addEventListener("visibilitychange", () => document.hidden && chat.tellWhatWasRead(), { signal });
-  reportAway(() => Boolean(chat.state.me.format_05), signal);
+  reportAway(signal);
   addEventListener("keydown", (e) => keyPressed(chat, e), { signal });
   addEventListener("keydown", (e) => chat.list.step(e), { signal, capture: true });
   document.addEventListener("copy", copyWithMarkup, { signal });

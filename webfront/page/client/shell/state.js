@@ -127,7 +127,6 @@ export class State {
   setRoom(r) {
     r.gone = false;
     r.name = r.notes ? say("Notes to myself") : r.name;
-    r.last_new ??= r.last; // a node of an earlier version does not know it
     const known = this.rooms.get(r.id);
     if (!known) {
       this.rooms.set(r.id, r);

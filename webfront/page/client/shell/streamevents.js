@@ -84,12 +84,6 @@ export function applyEvent(chat, t) {
       chat.notices.changed(t.room, t.messages);
       chat.state.dropMentions(t.room, (id) => t.messages.includes(id));
       break;
-    case "joined": // this and the next come from a server of version 0.3, during an upgrade
-      t.people.forEach((p) => chat.state.people.get(t.room)?.set(p.address, p));
-      break;
-    case "left":
-      t.people.forEach((p) => chat.state.people.get(t.room)?.delete(p.address));
-      break;
     case "people":
       notePresent(chat, t.room, t.people ?? []);
       break;

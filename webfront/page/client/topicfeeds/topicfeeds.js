@@ -40,7 +40,6 @@ export class TopicFeeds {
     this.view.className = "topic-feeds";
   }
 
-  /** all is empty until the pool's upgrade is finished. */
   get all() {
     return this.chat.state.me.topic_feeds ?? [];
   }
@@ -70,7 +69,6 @@ export class TopicFeeds {
   show() {
     const { state } = this.chat;
     const collapsed = this.#section.isCollapsed(state);
-    this.view.hidden = this.all.length === 0;
     this.#section.showToggle(collapsed, topicFeedCounts(state, ...(collapsed ? this.listed.map(({ id }) => id) : [])));
     this.#lines = new Map(this.listed.map((feed) => [feed.id, this.#line(feed)]));
     renew(this.#section.items, ...(collapsed ? [] : this.#lines.values()));
