@@ -19,17 +19,8 @@ step_tidy() {
   "$GO" mod tidy -diff
 }
 
-step_vet() {
-  "$GO" vet ./...
-  GOOS=js GOARCH=wasm "$GO" vet ./cmd/parley-verify/wasm
-}
-
-step_staticcheck() {
-  "$GO" tool staticcheck ./...
-}
-
-step_new() {
-  GO=$GO scripts/lint-new.sh
+step_go() {
+  GO=$GO scripts/lint-go.sh
 }
 
 # page_tool SCRIPT runs a script of webfront/page/package.json.
@@ -51,4 +42,4 @@ step_eslint() {
   page_tool lint
 }
 
-run_steps "gofmt tidy vet staticcheck new tsc eslint" "$@"
+run_steps "gofmt tidy go tsc eslint" "$@"

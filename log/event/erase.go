@@ -39,7 +39,7 @@ func Erase(head, bodies []byte, positions []int) (out []byte, erased int, err er
 		}
 	}
 	if head[1]&flagBodiesS2 != 0 {
-		//lint:ignore SA1019 the format of the audit log has S2
+		//nolint:staticcheck // the format of the audit log has S2
 		out = s2.Encode(nil, out)
 	}
 	return out, erased, nil

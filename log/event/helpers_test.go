@@ -11,10 +11,12 @@ import (
 	"parley/log/wire"
 )
 
+//suite:core it has the format of the audit log
+
 // compressLike compresses a block of bodies if the head says that it is compressed.
 func compressLike(head, block []byte) []byte {
 	if head[1]&flagBodiesS2 != 0 {
-		//lint:ignore SA1019 the format of the audit log has S2
+		//nolint:staticcheck // the format of the audit log has S2
 		return s2.Encode(nil, block)
 	}
 	return block

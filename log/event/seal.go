@@ -183,7 +183,7 @@ func compress(room *[]byte, block []byte) ([]byte, bool) {
 		*room = make([]byte, n)
 	}
 	// Encode allocates memory if *room is too small.
-	//lint:ignore SA1019 the format of the audit log has S2
+	//nolint:staticcheck // the format of the audit log has S2
 	if z := s2.Encode((*room)[:cap(*room)], block); len(z) < len(block) {
 		return z, true
 	}

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	//lint:ignore SA1019 as above
+	//nolint:staticcheck // NTLM is made of it
 	"golang.org/x/crypto/md4"
 )
 

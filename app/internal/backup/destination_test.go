@@ -156,7 +156,7 @@ func (s spoiling) remove(name string) error {
 // New files are read back without the private key, and no old one is removed for a bad one.
 func TestReadBack(t *testing.T) {
 	s := newSharing(t)
-	//lint:ignore SA1019 most users have such keys
+	//nolint:staticcheck // most users have such keys
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -59,7 +59,7 @@ func NewLock(passphraseFile string, recipients []string) (*Lock, error) {
 	}
 	var l Lock
 	for _, text := range recipients {
-		//lint:ignore SA1019 keys that earlier releases accepted must still work
+		//nolint:staticcheck // keys that earlier releases accepted must still work
 		all, err := age.ParseRecipients(strings.NewReader(text))
 		if err != nil {
 			return nil, fmt.Errorf("%q is not a public key of age (age1…): %w", text, err)

@@ -272,7 +272,7 @@ func indexFilesHave(t *testing.T, dir, word string) (found bool) {
 }
 
 func TestPreparationKnowsWhatARestoreLearns(t *testing.T) {
-	//lint:ignore SA1019 most users have such keys
+	//nolint:staticcheck // most users have such keys
 	id, err := age.GenerateX25519Identity()
 	check(t, err)
 	const keys = "the signing keys of the pool"

@@ -84,7 +84,7 @@ func TestPreparationFollowsANewKeyAndPruning(t *testing.T) {
 	pool := newSharing(t)
 	s := newSpare(t, pool.dir)
 	for i, keep := range []int{0, 0, 1} {
-		//lint:ignore SA1019 most users have such keys
+		//nolint:staticcheck // most users have such keys
 		id, err := age.GenerateX25519Identity()
 		check(t, err)
 		lock, err := NewLock("", []string{id.Recipient().String()})

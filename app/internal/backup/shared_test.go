@@ -115,7 +115,7 @@ func (s *sharing) contents(m Moment, key *Key) (out Contents, names []string, er
 
 // Each shared file is in the backup once, also if the backup began without them.
 func TestShared(t *testing.T) {
-	//lint:ignore SA1019 most users have such keys
+	//nolint:staticcheck // most users have such keys
 	id, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)
@@ -310,7 +310,7 @@ func TestNewRecipient(t *testing.T) {
 	s.upload("plan")
 	s.upload("photo")
 	for i, has := range []int{2, 3} {
-		//lint:ignore SA1019 most users have such keys
+		//nolint:staticcheck // most users have such keys
 		id, err := age.GenerateX25519Identity()
 		if err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 
 func publicKeyLock(t *testing.T) *Lock {
 	t.Helper()
-	//lint:ignore SA1019 most users have such keys
+	//nolint:staticcheck // most users have such keys
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func (b *Backup) check(k *checker, data string) {
 		k.add("backup.recipients", "backup.passphrase_file is set too; remove one")
 	}
 	for i, r := range b.Recipients {
-		//lint:ignore SA1019 keys that earlier releases accepted must still work
+		//nolint:staticcheck // keys that earlier releases accepted must still work
 		if _, err := age.ParseRecipients(strings.NewReader(r)); err != nil {
 			k.add("backup.recipients", "number %d is not a public key of age (age1…)", i+1) // it may be the private one
 		}

@@ -21,7 +21,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	//lint:ignore SA1019 NTLM is made of it
+	//nolint:staticcheck // NTLM is made of it
 	"golang.org/x/crypto/md4"
 	"golang.org/x/text/unicode/norm"
 

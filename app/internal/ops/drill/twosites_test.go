@@ -119,7 +119,7 @@ func (d *disaster) setUp() {
 		}
 		return pooldir.Init(dir, o, time.Now())
 	}
-	//lint:ignore SA1019 most users have such keys
+	//nolint:staticcheck // most users have such keys
 	key, err := age.GenerateX25519Identity() // a passphrase would cost each backup a second
 	d.must(err)
 	settings := func(sandbox string) string {
