@@ -1,5 +1,5 @@
 # `make` lists the targets. Most call a script in scripts/, which goes on after a failed step and ends with the result
-# and the time of each. STEP chooses steps: `make peers STEP=firefox`, `make lint STEP="vet tsc"`.
+# and the time of each. STEP chooses steps: `make peers STEP=firefox`, `make lint STEP="go tsc"`.
 
 GO       ?= go
 RACE     ?= -race
@@ -57,31 +57,27 @@ $(BIN)/$(PAGE) $(STATIC)/$(PAGE): $(SOURCES)
 
 quick: ## the tests that need only Go and start no pools
 	@scripts/test.sh quick
-test: deps ## the tests in their short form, also with a real browser and SIP client
+test: deps ## the core tests: stored data, the whole product, a real browser and SIP client
+	@scripts/test.sh core $(STEP)
+test-short: deps ## all tests in their short form
 	@scripts/test.sh short $(STEP)
-test-long: deps ## the long tests, the race detector, and each benchmark once
+test-long: deps ## the whole rotation, or one PART: race detector, long tests, benchmarks, planted bugs
 	@scripts/test.sh long $(STEP)
-test-ci: deps ## the part of test-long that CI runs
+test-ci: deps ## what CI runs after test and lint: the other tests, and the next PART (1 to 10) of the rotation
 	@scripts/test.sh ci $(STEP)
-stress: deps ## the tests that are new or changed SINCE a commit (the last release), COUNT (20) times under load
+stress: deps ## for MINUTES (10), repeat under load the tests that are new or changed SINCE a commit (the last release)
 	@scripts/test.sh stress
-whole: ## the whole-product test with new seeds: SEEDS (10) of STEPS (300). SEED or REPLAY repeats a failure
+whole: ## the whole-product test with new SEEDS (10), or for MINUTES, of STEPS (300). SEED or REPLAY repeats a failure
 	@scripts/checks.sh whole
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models
-	@scripts/test.sh short page
-test-plain:
-	@scripts/test.sh short go
-test-raced:
-	@scripts/test.sh long race
-test-many:
-	@scripts/test.sh long long
+	@scripts/test.sh core page
 deps: ## install what the tests need (Debian, root); elsewhere say what is missing
 	@scripts/deps.sh
 
-lint: ## gofmt, tidy go.mod, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier
+lint: ## gofmt, tidy go.mod, golangci-lint with vet and staticcheck, tsc, ESLint, Prettier
 	@scripts/lint.sh $(STEP)
-lint-new: ## only golangci-lint, on the Go lines that are new since release 0.3
-	@scripts/lint.sh new
+lint-go: ## only golangci-lint, on all packages or on PACKAGES
+	@scripts/lint-go.sh $(PACKAGES)
 lint-page: ## only tsc, ESLint and Prettier
 	@scripts/lint.sh tsc eslint
 update: ## write what follows from the code: schemas, golden files, transcripts, tables of the pages. Review the diff
@@ -94,7 +90,7 @@ $(PAGE_TOOLS): webfront/page/package-lock.json
 
 peers: deps ## tests with the programs of others: phones, proxies, directories, S3 (installs them on Debian as root)
 	@scripts/peers.sh $(STEP)
-upgrade: ## a pool of each release, built from git, is upgraded node by node while clients post
+upgrade: ## pools of the earlier releases, built from git, are upgraded
 	@scripts/peers.sh upgrade
 soak: ## hours of simulated faults, crashes of feeds, and altered archives and logs
 	@scripts/soak.sh $(STEP)

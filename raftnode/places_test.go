@@ -1,7 +1,7 @@
 //go:build !race
 
 // hashicorp/raft reads the id of a peer without its lock while it changes the peer's address (its issue 681). The id stays the
-// same, so nothing goes wrong, but the race detector fails the test. `make test` runs this file without the detector.
+// same, so nothing goes wrong, but the race detector fails the test. CI runs this file without the detector.
 
 package raftnode_test
 

@@ -4,10 +4,21 @@
 #   scripts/checks.sh [STEP...]
 source "$(dirname "$0")/steps.sh"
 
-# More seeds run than there are processors, because a run mostly waits.
+# More seeds run than there are processors, because a run mostly waits. With MINUTES, new seeds begin until that time is
+# over.
 step_whole() {
-  run_tests ./app/e2e/whole TestNewSeeds -whole.seeds="${SEEDS:-10}" -whole.seed="${SEED:-0}" \
-    -whole.steps="${STEPS:-300}" -whole.replay="${REPLAY:-}" -parallel $((processors + 1)) -timeout 0 -v
+  local side_by_side=$((processors + 1)) end=$((SECONDS + 60 * ${MINUTES:-0}))
+  local flags=(-whole.steps="${STEPS:-300}" -parallel "$side_by_side" -timeout 0 -v)
+  use_previous_release
+  if [ -z "${MINUTES:-}" ]; then
+    run_tests ./app/e2e/whole TestNewSeeds -whole.seeds="${SEEDS:-10}" -whole.seed="${SEED:-0}" \
+      -whole.replay="${REPLAY:-}" "${flags[@]}"
+    return
+  fi
+  while :; do
+    run_tests ./app/e2e/whole TestNewSeeds -whole.seeds="$side_by_side" "${flags[@]}"
+    [ $SECONDS -lt $end ] || break
+  done
 }
 
 step_drill() {
@@ -17,7 +28,7 @@ step_drill() {
 
 # /readyz, pool status, doctor, the console and the alerts name each fault, and are clear after its repair.
 step_faults() {
-  local older_format=fcbe8b29 # release 0.6: the faults of upgrades need a release that lacks the newest format
+  local older_format=e1a2fc735 # release 0.7: the faults of upgrades need a release that lacks the newest format
   build_release "$older_format"
   run_tests ./app/internal/ops/drill TestFaults -faults.all -faults.previous "$bin/released/$older_format" \
     -timeout 90m -v

@@ -199,7 +199,7 @@ step_image() {
 # on_machines SCRIPT TARGET... builds packages, and runs a script of scripts/machines with them. The Debian tree of its
 # machines takes minutes to build and 600 MB, and is kept for the next run.
 on_machines() {
-  local tree=${XDG_CACHE_HOME:-$HOME/.cache}/parley/debian
+  local tree=$cache/debian
   [ "$(id -u)" = 0 ] || not_tried "booting test machines needs root"
   have debootstrap eatmydata systemd-nspawn ip pgrep umoci skopeo ||
     apt_install --no-install-recommends debootstrap eatmydata systemd-container iproute2 procps umoci skopeo ||
@@ -267,13 +267,14 @@ step_kubernetes() {
   "$PWD/scripts/machines/kubernetes.sh" "$tools" "$dist"
 }
 
-# A pool of each release is upgraded while clients post.
+# Pools of the earlier releases are upgraded.
 step_upgrade() {
   local release
   for release in "${releases[@]}"; do
     build_release "$release"
   done
-  run_tests ./app/e2e/processes 'TestUpgrade$|TestUpgradeFrom0' -upgrade.from "$bin/released" -timeout 30m -v
+  export RELEASED_PROGRAMS=$bin/released
+  run_tests ./app/e2e/processes Upgrade -upgrade.from "$bin/released" -timeout 30m -v
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \

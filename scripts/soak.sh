@@ -27,7 +27,7 @@ step_walls() {
 }
 
 step_race() {
-  planned slow-with-race race_test -count=1
+  planned slow-with-race race_test
   race_test -count=1 -run TestSeeds ./raftnode/sim -sim.seeds=200 -v
 }
 

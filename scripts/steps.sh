@@ -9,11 +9,12 @@ source scripts/goenv.sh
 RACE=${RACE--race}
 bin=${BIN:-bin}
 [[ $bin = /* ]] || bin=$PWD/$bin
+cache=${XDG_CACHE_HOME:-${HOME:-$bin}/.cache}/parley # what all clones on this machine share
 
 # run_steps "ALL STEPS" [STEP...] runs the given steps, or all. A step ends at its first failed command, and the next
-# one still runs. The last lines have the result and the time of each.
+# one still runs. The last lines have the result of each, its time, and the processor time of its processes.
 run_steps() {
-  local all=$1 step began result summary='' code=0
+  local all=$1 step times result code=0 row='\n  %-9s %9s %9s  %s' summary
   shift
   for step; do
     if [[ " $all " != *" $step "* ]]; then
@@ -21,21 +22,32 @@ run_steps() {
       exit 2
     fi
   done
+  # shellcheck disable=SC2059
+  summary=$(printf "$row" result elapsed processor step)
+  times=$(mktemp)
   for step in ${*:-$all}; do
     echo "== $step"
-    began=$SECONDS
     set +e # in a condition, bash would ignore the set -e of the step
-    (set -e; "step_${step//-/_}")
+    run_timed "$times" "step_${step//-/_}"
     case $? in
       0) result=ok ;;
       "$not_tried_code") result="not tried" ;;
       *) result=FAILED code=1 ;;
     esac
     set -e
-    summary+=$(printf '\n  %-9s %4d s  %s' "$result" $((SECONDS - began)) "$step")
+    summary+=$(tail -n 1 "$times" | LC_ALL=C awk -v row="$row" -v result="$result" -v step="$step" \
+      '{ gsub(/,/, "."); printf row, result, int($1 + 0.5) " s", int($2 + $3 + 0.5) " s", step }')
   done
+  rm "$times"
   echo "$summary"
   exit $code
+}
+
+# run_timed FILE FUNCTION runs a function until its first failed command, and writes its seconds into the file: elapsed,
+# user and system.
+run_timed() {
+  local TIMEFORMAT='%R %U %S'
+  { time { (set -e; "$2") 2>&3 3>&-; }; } 3>&2 2>"$1"
 }
 
 # not_tried WHY ends a step that this machine cannot run. That is no failure, and no success either.
@@ -96,14 +108,45 @@ race_test() {
     -exec "env CGO_ENABLED=0" $RACE "$@"
 }
 
-# planned KIND COMMAND... runs go_test or race_test with each line of arguments that internal/testutil/testplan prints.
-planned() {
-  local plan arguments code=0
-  plan=$("$GO" run ./internal/testutil/testplan "$1") || return
-  while read -ra arguments; do
-    [ ${#arguments[@]} = 0 ] || "${@:2}" "${arguments[@]}" </dev/null || code=1
-  done <<<"$plan"
-  return $code
+testplan() {
+  "$GO" run ./internal/testutil/testplan "$@"
+}
+
+# planned "KIND [PART]" COMMAND... runs go_test or race_test on the tests that internal/testutil/testplan names. Then it
+# prints the processor time of each package. Because of -exec, no result comes from Go's cache.
+planned() (
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  # shellcheck disable=SC2086 # two words
+  testplan $1 >"$work/plan" || exit
+  [ -s "$work/plan" ] || exit 0
+  : >"$work/times"
+  timed="'$PWD/scripts/timed.sh' '$work/times'"
+  code=0
+  # shellcheck disable=SC2046 # folders of Go packages have no spaces
+  "${@:2}" -toolexec "$timed tool" -exec "env CGO_ENABLED=0 $timed test '$work/plan' '$PWD'" \
+    $(cut -d ' ' -f 1 "$work/plan") </dev/null || code=$?
+  print_times <"$work/times"
+  exit $code
+)
+
+# print_times turns the lines of timed.sh into a table.
+print_times() {
+  printf '\nSeconds of processor time:\n%8s %8s %8s %8s  %s\n' all compile link run package
+  LC_ALL=C awk -f scripts/times.awk | LC_ALL=C sort -k 1,1rn -k 5
+}
+
+# next_part prints the part of the rotation that follows the last one that has passed on this machine. Other machines
+# share only the history, so a new machine begins at the number of commits.
+next_part() {
+  local last
+  last=$(cat "$cache/passed-part" 2>/dev/null || git rev-list --count HEAD 2>/dev/null || echo 0)
+  echo $((last % 10 + 1))
+}
+
+remember_passed_part() {
+  mkdir -p "$cache"
+  echo "$1" >"$cache/passed-part"
 }
 
 # run_tests PACKAGE PATTERN [FLAG...] runs some tests of one package. TestEveryTestRuns reads these calls.
@@ -111,8 +154,8 @@ run_tests() {
   go_test -count=1 -run "$2" "$1" "${@:3}"
 }
 
-# The commits of the releases 0.1 to 0.6.
-read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd 408614a8 81fb2404 fcbe8b29}"
+# The commits of the releases 0.1 to 0.7.
+read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd 408614a8 81fb2404 fcbe8b29 e1a2fc735}"
 previous_release=${releases[${#releases[@]} - 1]}
 
 # build_release COMMIT builds the program of a release from git into $bin/released, unless it is there. It shares
@@ -123,5 +166,15 @@ build_release() (
   trap 'rm -rf "$source_dir"' EXIT
   git archive "$1" | tar -x -C "$source_dir"
   cd "$source_dir"
-  "$GO" build -o "$bin/released/$1" ./cmd/parley
+  "$GO" build "$link_flags" -o "$bin/released/$1" ./cmd/parley
 )
+
+# use_previous_release builds the previous release for the tests that upgrade a pool.
+use_previous_release() {
+  if git cat-file -e "$previous_release" 2>/dev/null; then
+    build_release "$previous_release"
+    export RELEASED_PROGRAMS=$bin/released
+  else
+    not_checked "the upgrade from the previous release is not tested without the git history"
+  fi
+}

@@ -22,12 +22,10 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 )
 
 //suite:slow it builds the packages
-//suite:longbyhand it compiles the program again
 
 // clone copies the source, as an archive without a repository has it.
 func clone(t *testing.T) string {
@@ -58,7 +56,6 @@ func clone(t *testing.T) string {
 
 // run runs a command in a directory, without what a make around this test has set, and returns what it prints.
 func run(dir, name string, args ...string) (string, error) {
-	binaries.DisableCache()
 	cmd := exec.Command(name, args...)
 	cmd.Dir = dir
 	for _, v := range os.Environ() {

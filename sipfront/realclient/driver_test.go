@@ -23,7 +23,7 @@ import (
 )
 
 //suite:slow it starts a pool and the real client
-//suite:longbyhand it sets up a domain controller
+//suite:core it drives the real SIP client
 
 // Time limits. The machine may be busy; a wait ends as soon as its condition is true.
 const (

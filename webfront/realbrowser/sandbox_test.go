@@ -20,7 +20,7 @@ import (
 )
 
 //suite:slow it starts pools and browsers
-//suite:longbyhand they take a quarter of an hour
+//suite:core it drives a real browser
 
 const packages = "chromium chromium-driver"
 

@@ -21,7 +21,6 @@ import (
 )
 
 //suite:slow it compiles the program again
-//suite:longbyhand it compiles the program twice more
 
 // sandbox is a pool of one node, and the program that runs it.
 type sandbox struct {

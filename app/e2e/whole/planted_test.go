@@ -356,7 +356,7 @@ func TestEachOracleHasAPlantedBug(t *testing.T) {
 // The steps of each bug pass while it is switched off, and its oracle complains once it is switched on.
 func TestPlantedBugs(t *testing.T) {
 	if !*withPlantedBugs {
-		t.Skip("only with -whole.planted: make test-long STEP=simulation")
+		t.Skip("only with -whole.planted: make test-long STEP=planted")
 	}
 	withBugs := buildWith(t, allPlantedBugs()...)
 	for _, row := range plantedBugs {

@@ -26,6 +26,7 @@ import (
 )
 
 //suite:slow it starts pools of processes
+//suite:core it tries the whole product
 //suite:norace the nodes are processes of their own
 
 var (

@@ -19,7 +19,6 @@ import (
 )
 
 //suite:slow it starts servers
-//suite:longbyhand it runs the benchmarks
 //suite:norace its tests measure other processes
 
 // TestMain makes the test binary also the child that the benches start.

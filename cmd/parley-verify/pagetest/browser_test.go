@@ -37,7 +37,6 @@ func TestMain(m *testing.M) {
 }
 
 func buildPage(source, dir string) (string, error) {
-	binaries.DisableCache()
 	out, err := exec.Command(filepath.Join(source, "scripts/verifier.sh"), "page", "1.2.3", dir).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)

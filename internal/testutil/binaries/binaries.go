@@ -13,8 +13,7 @@ import (
 	"parley/internal/base/panics"
 )
 
-// builtEnv names the directory into which scripts/test.sh has built the programs. It is another one in each run, so Go
-// never answers for a test of the programs from its cache.
+// builtEnv names the directory into which scripts/test.sh has built the programs.
 const builtEnv = "TEST_PROGRAMS"
 
 // ClockVariable is the environment variable with which a test can set the clock of a program that has the LinkFlags.
@@ -58,8 +57,8 @@ func ContainedPanic(serverLog string) error {
 	return nil
 }
 
-// Dir returns the directory of the programs. Outside `make test` it builds them: once if the package uses Run, or else
-// for each call.
+// Dir returns the directory of the programs. Outside scripts/test.sh it builds them: once if the package uses Run, or
+// else for each call.
 func Dir(t testing.TB) string {
 	t.Helper()
 	dir := os.Getenv(builtEnv)
@@ -77,10 +76,6 @@ func Dir(t testing.TB) string {
 	}
 	return dir
 }
-
-// DisableCache makes `make test` run the tests of a package each time. It is for tests that start scripts or tools,
-// because Go does not see which files these read.
-func DisableCache() { _ = os.Getenv(builtEnv) }
 
 // Parley returns the path of the program parley in Dir.
 func Parley(t testing.TB) string {

@@ -18,6 +18,8 @@ import (
 	"parley/log/event"
 )
 
+//suite:core it checks the fixtures of the releases
+
 // featuresSince has what the fixtures must contain from a release on: kinds of events, and files, which begin with ./.
 var featuresSince = map[string]string{
 	"v0.1": `posted hold_set feed_receipt ./export.jsonl ./checkpoint ./proofs/feed-lyncxml ./proofs/feed-jsonl

@@ -8,33 +8,29 @@ import (
 	"strings"
 )
 
-// selectChanged returns one call for each package that has new or changed tests.
-func (t *tree) selectChanged(earlier *tree) []string {
-	var calls []string
-	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {
-		p := t.packages[dir]
-		tests := t.changedTests(p, changedDeclarations(p, earlier.packages[dir]))
-		if len(tests) > 0 {
-			calls = append(calls, runFlag(tests)+" ./"+dir)
-		}
+// changedSince returns the tests that are new or changed.
+func (t *tree) changedSince(earlier *tree) testSet {
+	tests := testSet{}
+	for dir, p := range t.packages {
+		maps.Copy(tests, t.changedTests(p, changedDeclarations(p, earlier.packages[dir])))
 	}
-	return calls
+	return tests
 }
 
 // changedTests returns the tests among the changed declarations. A changed helper or table that none of them uses adds
 // one test that does: all its users may be the whole package.
-func (t *tree) changedTests(p *pkg, changed []string) map[string]bool {
-	tests := map[string]bool{}
-	for _, name := range changed {
-		if slices.Contains(p.tests, name) {
-			tests[name] = true
+func (t *tree) changedTests(p *pkg, changed []string) testSet {
+	tests := testSet{}
+	for _, test := range p.tests {
+		if slices.Contains(changed, test.name) {
+			tests[test.symbol] = true
 		}
 	}
 	for _, name := range changed {
 		users := t.usersOf(symbol{p.dir, name})
-		using := slices.DeleteFunc(slices.Clone(p.tests), func(test string) bool { return !users[symbol{p.dir, test}] })
-		if len(using) > 0 && !slices.ContainsFunc(using, func(test string) bool { return tests[test] }) {
-			tests[using[0]] = true
+		using := slices.DeleteFunc(slices.Clone(p.tests), func(test test) bool { return !users[test.symbol] })
+		if len(using) > 0 && !slices.ContainsFunc(using, func(test test) bool { return tests[test.symbol] }) {
+			tests[using[0].symbol] = true
 		}
 	}
 	return tests

@@ -1,31 +1,28 @@
-// Command testplan reads the source below the current directory, and prints one line of arguments for each call of go
-// test. Package suite has the marks that it looks for.
+// Command testplan reads the source below the current directory, and prints which tests a step of scripts/test.sh runs.
+// Each line has a package and the names of its chosen tests. Package suite has the marks that it looks for.
 //
-//	testplan all             the packages with tests
-//	testplan quick           those that are not slow
-//	testplan race            those with goroutines, locks or atomics, also in their internal folder
-//	testplan race-in-ci      the same, but only every third test of the slow packages
-//	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
-//	testplan long-in-ci      the same, except in the packages whose long tests CI leaves out
-//	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
-//	testplan benchmarks      the packages with benchmarks
+//	testplan core            the tests of `make test`
+//	testplan other [PART]    all other tests; with PART, except those that CI runs in another form beside that part
+//	testplan upgrade         the long tests that CI runs each time: those of upgrades and of stored data
+//	testplan race [PART]     the tests that the rotation, or one part of it, runs with the race detector
+//	testplan long [PART]     the tests that it runs without -short
+//	testplan steps [PART]    the steps of scripts/test.sh that it needs, on one line
+//	testplan quick           the packages that are not slow, without names of tests
+//	testplan benchmarks      the packages with benchmarks, without names of tests
+//	testplan slow-with-race  the tests that call suite.SlowWithRace
 //	testplan changed DIR     the tests that are new or changed, compared with the earlier source in DIR
 package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 )
-
-// shortened are the functions through which -short skips a test, or tries fewer cases.
-var shortened = []symbol{
-	{"testing", "Short"}, {suiteDir, "Long"}, {suiteDir, "Size"},
-	{"pgregory.net/rapid", "Check"}, {"pgregory.net/rapid", "MakeCheck"}, // a fifth of the cases
-}
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -35,67 +32,95 @@ func main() {
 }
 
 func run(args []string) error {
+	if len(args) == 0 || len(args) > 2 {
+		return errors.New("usage: testplan KIND [PART | DIR]")
+	}
 	tree, err := load(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	calls, err := tree.plan(strings.Join(args, " "))
+	lines, err := tree.plan(args[0], strings.Join(args[1:], ""))
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(os.Stdout, strings.Join(calls, "\n"))
-	return err
+	for _, line := range lines {
+		if _, err := fmt.Println(line); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// plan returns the arguments of each call of go test for a kind of run.
-func (t *tree) plan(kind string) ([]string, error) {
-	if dir, ok := strings.CutPrefix(kind, "changed "); ok {
-		earlier, err := load(os.DirFS(dir))
+// plan returns the lines that the command prints.
+func (t *tree) plan(kind, argument string) ([]string, error) {
+	if kind == "changed" {
+		earlier, err := load(os.DirFS(argument))
 		if err != nil {
 			return nil, err
 		}
-		return t.selectChanged(earlier), nil
+		return t.testLines(t.changedSince(earlier)), nil
+	}
+	part, err := parsePart(argument)
+	if err != nil {
+		return nil, err
 	}
 	switch kind {
-	case "all":
-		return t.selectPackages(func(*pkg) bool { return true }), nil
+	case "core":
+		return t.testLines(t.core()), nil
+	case "other":
+		return t.testLines(t.other(part)), nil
+	case "upgrade":
+		return t.testLines(t.longInEachRun()), nil
+	case raceStep, longStep:
+		return t.testLines(testsOf(t.jobsOf(part), kind)), nil
+	case "steps":
+		return []string{strings.Join(stepsOf(t.jobsOf(part)), " ")}, nil
 	case "quick":
-		return t.selectPackages(func(p *pkg) bool { return !p.slow }), nil
-	case "race":
-		return t.selectPackages(t.isRaced), nil
-	case "race-in-ci":
-		return slices.Concat(
-			t.selectPackages(func(p *pkg) bool { return t.isRaced(p) && !p.slow }),
-			t.selectThird(func(p *pkg) bool { return t.isRaced(p) && p.slow })), nil
+		return t.packageLines(func(p *pkg) bool { return len(p.tests) > 0 && !p.slow }), nil
 	case "benchmarks":
-		return t.selectPackages(func(p *pkg) bool { return p.hasBenchmarks }), nil
-	case "long":
-		return t.selectTests(shortened...), nil
-	case "long-in-ci":
-		inCI := &tree{packages: maps.Clone(t.packages), usedBy: t.usedBy}
-		maps.DeleteFunc(inCI.packages, func(_ string, p *pkg) bool { return p.longByHand })
-		return inCI.selectTests(shortened...), nil
+		return t.packageLines(func(p *pkg) bool { return p.hasBenchmarks }), nil
 	case "slow-with-race":
-		return t.selectTests(symbol{suiteDir, "SlowWithRace"}), nil
+		return t.testLines(t.testsUsing(slowWithRace)), nil
 	}
 	return nil, fmt.Errorf("unknown kind of run %q", kind)
 }
 
-func (t *tree) isRaced(p *pkg) bool { return t.hasConcurrentCode(p) && !p.noRace }
-
-// hasConcurrentCode reports whether a package is concurrent, or one in its internal folder. Those are often tested only
-// through it.
-func (t *tree) hasConcurrentCode(p *pkg) bool {
-	for dir, other := range t.packages {
-		if other.concurrent && (other == p || strings.HasPrefix(dir+"/", p.dir+"/internal/")) {
-			return true
-		}
+func parsePart(text string) (int, error) {
+	if text == "" {
+		return allParts, nil
 	}
-	return false
+	part, err := strconv.Atoi(text)
+	if err != nil || part < 1 || part > partCount {
+		return 0, fmt.Errorf("the rotation has the parts 1 to %d, and no part %q", partCount, text)
+	}
+	return part, nil
 }
 
-// selectPackages returns one call for the chosen packages that have tests, or none.
-func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
+// testLines returns a line for each package that has some of the tests.
+func (t *tree) testLines(tests testSet) []string {
+	names := map[string][]string{}
+	for test := range tests {
+		names[test.dir] = append(names[test.dir], test.name)
+	}
+	var lines []string
+	for _, dir := range t.startOrder(func(p *pkg) bool { return len(names[p.dir]) > 0 }) {
+		slices.Sort(names[dir])
+		lines = append(lines, "./"+dir+" "+strings.Join(names[dir], " "))
+	}
+	return lines
+}
+
+// packageLines returns a line for each chosen package.
+func (t *tree) packageLines(chosen func(*pkg) bool) []string {
+	var lines []string
+	for _, dir := range t.startOrder(chosen) {
+		lines = append(lines, "./"+dir)
+	}
+	return lines
+}
+
+// startOrder returns the directories of the chosen packages in the order in which go test is to start them.
+func (t *tree) startOrder(chosen func(*pkg) bool) []string {
 	var slow, others []string
 	// The smallest come last, so that no processor waits long for the end.
 	mostTestsFirst := func(a, b string) int {
@@ -103,21 +128,18 @@ func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 	}
 	for _, dir := range slices.SortedFunc(maps.Keys(t.packages), mostTestsFirst) {
 		switch p := t.packages[dir]; {
-		case len(p.tests) == 0 && !p.hasBenchmarks || !chosen(p):
+		case !chosen(p):
 		case p.slow:
-			slow = append(slow, "./"+dir)
+			slow = append(slow, dir)
 		default:
-			others = append(others, "./"+dir)
+			others = append(others, dir)
 		}
 	}
-	if len(slow)+len(others) == 0 {
-		return nil
-	}
-	return []string{strings.Join(interleave(slow, others), " ")}
+	return interleave(slow, others)
 }
 
-// interleave spreads the slow packages over the first half of the others. go test starts packages in this order. So the
-// others use the processors while a slow one waits for its timers, and no slow one is left to run alone at the end.
+// interleave spreads the slow packages over the first half of the others. So the others use the processors while a slow
+// one waits for its timers, and no slow one is left to run alone at the end.
 func interleave(slow, others []string) []string {
 	var all []string
 	gap := len(others) / (2 * max(len(slow), 1))
@@ -127,39 +149,4 @@ func interleave(slow, others []string) []string {
 		others = others[gap:]
 	}
 	return append(all, others...)
-}
-
-// selectTests returns the calls that run the tests which use one of some symbols, directly or through helpers.
-func (t *tree) selectTests(marks ...symbol) []string {
-	users := t.usersOf(marks...)
-	return t.selectByName(func(p *pkg, test int) bool { return users[symbol{p.dir, p.tests[test]}] })
-}
-
-// selectThird returns the calls that run every third test of the chosen packages.
-func (t *tree) selectThird(chosen func(*pkg) bool) []string {
-	return t.selectByName(func(p *pkg, test int) bool { return test%3 == 0 && chosen(p) })
-}
-
-// selectByName returns the calls that run the chosen tests, which are given by their place in pkg.tests.
-// go test takes one pattern for all packages, so a test of the same name in another of these packages runs too.
-func (t *tree) selectByName(chosen func(p *pkg, test int) bool) []string {
-	names := map[string]bool{}
-	calls := t.selectPackages(func(p *pkg) (found bool) {
-		for i, test := range p.tests {
-			if chosen(p, i) {
-				names[test] = true
-				found = true
-			}
-		}
-		return found
-	})
-	for i := range calls {
-		calls[i] = runFlag(names) + " " + calls[i]
-	}
-	return calls
-}
-
-// runFlag returns the flag of go test that runs exactly the named tests.
-func runFlag(tests map[string]bool) string {
-	return "-run ^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
 }

@@ -21,20 +21,20 @@ func treeOf(t *testing.T, sources map[string]string) *tree {
 
 func wantPlan(t *testing.T, tree *tree, kind, want string) {
 	t.Helper()
-	calls, err := tree.plan(kind)
-	if got := strings.Join(calls, "; "); err != nil || got != want {
+	lines, err := tree.plan(kind, "")
+	if got := strings.Join(lines, "; "); err != nil || got != want {
 		t.Errorf("%s: %q, %v; want %q", kind, got, err, want)
 	}
 }
 
 func TestConcurrentPackagesAreRaced(t *testing.T) {
 	for source, want := range map[string]string{
-		`func f() { go f() }`:                        "./a",
-		`func f() { group.Go(f) }`:                   "./a",
-		`func f() { time.AfterFunc(1, f) }`:          "./a",
-		`import "sync"; var m sync.RWMutex`:          "./a",
-		`import locks "sync"; var m locks.Mutex`:     "./a",
-		`import "sync/atomic"; var n atomic.Int64`:   "./a",
+		`func f() { go f() }`:                        "./a TestA",
+		`func f() { group.Go(f) }`:                   "./a TestA",
+		`func f() { time.AfterFunc(1, f) }`:          "./a TestA",
+		`import "sync"; var m sync.RWMutex`:          "./a TestA",
+		`import locks "sync"; var m locks.Mutex`:     "./a TestA",
+		`import "sync/atomic"; var n atomic.Int64`:   "./a TestA",
 		`import "sync"; var f = sync.OnceValue(nil)`: "",
 		`import "sync"; var p sync.Pool`:             "",
 		`func f() {} // go f() with a sync.Mutex`:    "",
@@ -53,37 +53,47 @@ func TestInternalPackagesAreRacedThroughTheirParent(t *testing.T) {
 		"b/b_test.go":       "func TestB() {}",
 		"b/public/x.go":     "func f() { go f() }",
 	})
-	wantPlan(t, tree, "race", "./a")
+	wantPlan(t, tree, "race", "./a TestA")
 }
 
 func TestPropertyTestsRunInFull(t *testing.T) {
 	tree := treeOf(t, map[string]string{"a/a_test.go": `import "pgregory.net/rapid"
 		func TestProperty() { rapid.Check(t, nil) }
 		func TestOther() {}`})
-	wantPlan(t, tree, "long", "-run ^(TestProperty)$ ./a")
+	wantPlan(t, tree, "long", "./a TestProperty")
 }
 
-func TestCIRunsLongTestsUnlessMarked(t *testing.T) {
-	const slow = "//suite:slow it starts pools\n"
-	const long = `import "testing"; func TestLong() { testing.Short() }`
+func TestCoreHasMarkedTestsAndThoseOfStoredData(t *testing.T) {
 	tree := treeOf(t, map[string]string{
-		"a/a_test.go": long,
-		"b/b_test.go": slow + long,
-		"c/c_test.go": slow + "//suite:longbyhand too slow\n" + long,
+		"a/a_test.go": "//suite:core it is cheap\n\nfunc TestA() {}\nfunc TestB() {}",
+		"b/b_test.go": "// A comment.\n//\n//suite:core it starts a browser\nfunc TestA() {}\nfunc TestB() {}",
+		"c/c_test.go": `func TestStoredRows() {}; func TestRowGoldens() {}; func TestLogsOfReleases() {}
+			func TestHoldIsReleased() {}`,
+		"c/released_test.go": "func TestDirectory() {}",
 	})
-	wantPlan(t, tree, "long-in-ci", "-run ^(TestLong)$ ./b ./a")
-	wantPlan(t, tree, "long", "-run ^(TestLong)$ ./b ./c ./a")
+	wantPlan(t, tree, "core",
+		"./c TestDirectory TestLogsOfReleases TestRowGoldens TestStoredRows; ./a TestA TestB; ./b TestA")
+	wantPlan(t, tree, "other", "./c TestHoldIsReleased; ./b TestB")
 }
 
-func TestCIRacesAThirdOfASlowPackage(t *testing.T) {
-	const concurrent = `func f() { go f() }`
-	const tests = `func TestA() {}; func TestB() {}; func TestC() {}; func TestD() {}`
-	tree := treeOf(t, map[string]string{
-		"a/a.go": concurrent, "a/a_test.go": tests,
-		"b/b.go": concurrent, "b/b_test.go": "//suite:slow it starts pools\n" + tests,
-		"c/c_test.go": "//suite:slow it has no concurrent code\n" + tests,
-	})
-	wantPlan(t, tree, "race-in-ci", "./a; -run ^(TestA|TestD)$ ./b")
+func TestLongTestsOfUpgradesAndStoredDataAreNotInTheRotation(t *testing.T) {
+	const tests = `import "testing"
+		func TestUpgrade() { testing.Short() }
+		func TestStoredLog() { testing.Short() }
+		func TestShortUpgrade() {}
+		func TestLong() { testing.Short() }`
+	tree := treeOf(t, map[string]string{"a/a_test.go": "//suite:slow it starts pools\n" + tests, "b/b_test.go": tests})
+	wantPlan(t, tree, "upgrade", "./a TestStoredLog TestUpgrade; ./b TestStoredLog")
+	wantPlan(t, tree, "long", "./a TestLong; ./b TestLong TestUpgrade")
+}
+
+func TestWrongDirectivesAreRefused(t *testing.T) {
+	for _, directive := range []string{"cor it is cheap", "core", "cost", "cost race=much", "cost long=0", "cost x=1"} {
+		files := fstest.MapFS{"a/a_test.go": {Data: []byte("package a\n//suite:" + directive)}}
+		if _, err := load(files); err == nil || !strings.Contains(err.Error(), "a/a_test.go") {
+			t.Errorf("%s: %v, want an error that names the file", directive, err)
+		}
+	}
 }
 
 func TestSlowPackagesAreSpreadOverTheFirstHalf(t *testing.T) {
@@ -98,6 +108,7 @@ func TestPackagesFollowTheirDirectives(t *testing.T) {
 	tree := treeOf(t, map[string]string{
 		"a/a.go":               concurrent,
 		"a/a_test.go":          "func TestA() {}\nfunc BenchmarkA() {}",
+		"a/memory_test.go":     "//go:build !race\nfunc TestMemory() {}",
 		"a/testdata/x_test.go": "this is no Go",
 		"b/b.go":               concurrent,
 		"b/b_test.go":          "//suite:norace it measures\nfunc TestB() {}",
@@ -107,11 +118,11 @@ func TestPackagesFollowTheirDirectives(t *testing.T) {
 		"module/go.mod":        "",
 		"module/m_test.go":     "func TestM() {}",
 	})
-	wantPlan(t, tree, "all", "./c ./a ./b")
-	wantPlan(t, tree, "quick", "./a ./b")
-	wantPlan(t, tree, "race", "./c ./a")
+	wantPlan(t, tree, "other", "./c FuzzC; ./a TestA TestMemory; ./b TestB")
+	wantPlan(t, tree, "quick", "./a; ./b")
+	wantPlan(t, tree, "race", "./c FuzzC; ./a TestA")
 	wantPlan(t, tree, "benchmarks", "./a")
-	if _, err := tree.plan("slow"); err == nil {
+	if _, err := tree.plan("slow", ""); err == nil {
 		t.Error("an unknown kind of run has a plan")
 	}
 }
@@ -137,9 +148,9 @@ func TestLongTestsAreFoundThroughHelpers(t *testing.T) {
 		"b/b_test.go": `func TestOther() { start() }; func start() {}`,
 		"c/c_test.go": imports + `func TestMain() { testing.Short() }; func TestAfterMain() {}`,
 	})
-	wantPlan(t, tree, "long", "-run ^(TestAfterMain|TestDirect|TestForeignMethod|TestFunction|TestLong|TestMethod|"+
-		"TestPackage|TestTable)$ ./a ./c")
-	wantPlan(t, tree, "slow-with-race", "-run ^(TestRace)$ ./a")
+	wantPlan(t, tree, "long",
+		"./a TestDirect TestForeignMethod TestFunction TestLong TestMethod TestPackage TestTable; ./c TestAfterMain")
+	wantPlan(t, tree, "slow-with-race", "./a TestRace")
 }
 
 func TestChangedTestsAreSelected(t *testing.T) {
@@ -168,8 +179,8 @@ func TestChangedTestsAreSelected(t *testing.T) {
 		"new/n_test.go":   slow + "func TestNew() {}",
 		"same/s_test.go":  "func TestSame() {}",
 	})
-	const want = "-run ^(TestEdited|TestTable)$ ./a; -run ^(TestNew)$ ./new"
-	if got := strings.Join(now.selectChanged(earlier), "; "); got != want {
+	const want = "./new TestNew; ./a TestEdited TestTable"
+	if got := strings.Join(now.testLines(now.changedSince(earlier)), "; "); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -18,8 +18,8 @@ var (
 	loadProject = sync.OnceValues(func() (*tree, error) { return load(project) })
 )
 
-// `make test` runs each test, and `make test-long` each one that -short skips or shortens. That leaves two ways for a
-// test to run nowhere: a flag that no script sets, and a build constraint that no run meets.
+// CI chooses each test, and its rotation each one that -short skips or shortens. That leaves two ways for a test to run
+// nowhere: a flag that no script sets, and a build constraint that no run meets.
 func TestEveryTestRuns(t *testing.T) {
 	tree, err := loadProject()
 	if err != nil {
@@ -89,7 +89,8 @@ func problems(tree *tree, scripts string) []string {
 			c.flags = append(c.flags, flag[1])
 		}
 		calls = append(calls, c)
-		if p := tree.packages[c.dir]; p == nil || !slices.ContainsFunc(p.tests, c.pattern.MatchString) {
+		matches := func(test test) bool { return c.pattern.MatchString(test.name) }
+		if p := tree.packages[c.dir]; p == nil || !slices.ContainsFunc(p.tests, matches) {
 			found = append(found, fmt.Sprintf("./%s has no test that matches %s", c.dir, c.pattern))
 		}
 	}
@@ -98,10 +99,10 @@ func problems(tree *tree, scripts string) []string {
 			skipped := tree.usersOf(guards...)
 			for _, test := range p.tests {
 				runs := func(c call) bool {
-					return c.dir == p.dir && c.pattern.MatchString(test) && slices.Contains(c.flags, flag)
+					return c.dir == p.dir && c.pattern.MatchString(test.name) && slices.Contains(c.flags, flag)
 				}
-				if skipped[symbol{p.dir, test}] && !slices.ContainsFunc(calls, runs) {
-					found = append(found, fmt.Sprintf("./%s: no script runs %s with -%s", p.dir, test, flag))
+				if skipped[test.symbol] && !slices.ContainsFunc(calls, runs) {
+					found = append(found, fmt.Sprintf("./%s: no script runs %s with -%s", p.dir, test.name, flag))
 				}
 			}
 		}
@@ -193,7 +194,7 @@ func TestPackagesThatStartTheProgramAreSlow(t *testing.T) {
 	users := tree.usersOf(symbol{binaries, "Dir"}, symbol{binaries, "Build"})
 	starting := 0
 	for dir, p := range tree.packages {
-		if !slices.ContainsFunc(p.tests, func(test string) bool { return users[symbol{dir, test}] }) {
+		if !slices.ContainsFunc(p.tests, func(test test) bool { return users[test.symbol] }) {
 			continue
 		}
 		starting++

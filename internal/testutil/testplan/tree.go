@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -8,6 +9,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -28,11 +30,21 @@ type tree struct {
 type pkg struct {
 	dir           string
 	testFiles     []*ast.File
-	tests         []string // with fuzz targets and examples
+	tests         []test // with fuzz targets and examples
 	hasBenchmarks bool
 	concurrent    bool // outside its tests
 
-	slow, noRace, longByHand bool // see package suite
+	// Package suite describes the directives that set these.
+	slow, noRace, core bool
+	raceCost, longCost float64
+}
+
+// test is a function that go test runs.
+type test struct {
+	symbol
+	file   string // without its directory
+	core   bool   // its comment has the directive
+	noRace bool   // its file has the build constraint !race
 }
 
 // symbol is a function or variable. dir is a directory of the module or an import path. A method is named ".Method",
@@ -65,10 +77,9 @@ func load(root fs.FS) (*tree, error) {
 			t.packages[dir] = &pkg{dir: dir}
 		}
 		if strings.HasSuffix(name, "_test.go") {
-			t.packages[dir].addTestFile(file)
-		} else {
-			sources[dir] = append(sources[dir], file)
+			return t.packages[dir].addTestFile(path.Base(name), file)
 		}
+		sources[dir] = append(sources[dir], file)
 		return nil
 	})
 	if err != nil {
@@ -95,15 +106,13 @@ func isOutside(root fs.FS, dir string) bool {
 	return err == nil
 }
 
-func (p *pkg) addTestFile(file *ast.File) {
+func (p *pkg) addTestFile(fileName string, file *ast.File) error {
 	p.testFiles = append(p.testFiles, file)
+	var comments []*ast.Comment
 	for _, group := range file.Comments {
-		for _, comment := range group.List {
-			p.slow = p.slow || strings.HasPrefix(comment.Text, "//suite:slow ")
-			p.noRace = p.noRace || strings.HasPrefix(comment.Text, "//suite:norace ")
-			p.longByHand = p.longByHand || strings.HasPrefix(comment.Text, "//suite:longbyhand ")
-		}
+		comments = append(comments, group.List...)
 	}
+	noRace := slices.ContainsFunc(comments, func(c *ast.Comment) bool { return c.Text == "//go:build !race" })
 	for _, decl := range file.Decls {
 		function, ok := decl.(*ast.FuncDecl)
 		if !ok || function.Recv != nil {
@@ -112,9 +121,68 @@ func (p *pkg) addTestFile(file *ast.File) {
 		name := function.Name.Name
 		p.hasBenchmarks = p.hasBenchmarks || strings.HasPrefix(name, "Benchmark")
 		if testName.MatchString(name) && name != "TestMain" {
-			p.tests = append(p.tests, name)
+			mark := coreDirectiveOf(function)
+			comments = slices.DeleteFunc(comments, func(c *ast.Comment) bool { return c == mark })
+			p.tests = append(p.tests, test{symbol{p.dir, name}, fileName, mark != nil, noRace})
 		}
 	}
+	for _, comment := range comments {
+		directive, isDirective := strings.CutPrefix(comment.Text, "//suite:")
+		if isDirective && !p.apply(directive) {
+			return fmt.Errorf("%s/%s: package suite describes no directive %s", p.dir, fileName, comment.Text)
+		}
+	}
+	return nil
+}
+
+// coreDirectiveOf returns the directive //suite:core in the comment of a function, or nil.
+func coreDirectiveOf(function *ast.FuncDecl) *ast.Comment {
+	if function.Doc == nil {
+		return nil
+	}
+	for _, comment := range function.Doc.List {
+		if strings.HasPrefix(comment.Text, "//suite:core ") {
+			return comment
+		}
+	}
+	return nil
+}
+
+// apply notes a directive for the whole package, and reports whether it is valid.
+func (p *pkg) apply(directive string) bool {
+	name, arguments, _ := strings.Cut(directive, " ")
+	switch name {
+	case "slow":
+		p.slow = true
+	case "norace":
+		p.noRace = true
+	case "core":
+		p.core = true
+	case "cost":
+		return p.applyCosts(strings.Fields(arguments))
+	default:
+		return false
+	}
+	return arguments != ""
+}
+
+// applyCosts notes arguments such as race=400 and long=900, and reports whether they are valid.
+func (p *pkg) applyCosts(arguments []string) bool {
+	for _, argument := range arguments {
+		step, number, _ := strings.Cut(argument, "=")
+		seconds, err := strconv.Atoi(number)
+		switch {
+		case err != nil || seconds <= 0:
+			return false
+		case step == raceStep:
+			p.raceCost = float64(seconds)
+		case step == longStep:
+			p.longCost = float64(seconds)
+		default:
+			return false
+		}
+	}
+	return len(arguments) > 0
 }
 
 // importsOf returns the imports of a file by their local names. Those of the module are directories.

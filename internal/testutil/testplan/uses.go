@@ -20,7 +20,7 @@ func (t *tree) addUses(p *pkg, files []*ast.File) {
 	}
 	testMain := symbol{p.dir, "TestMain"}
 	for _, test := range p.tests {
-		t.usedBy[testMain] = append(t.usedBy[testMain], symbol{p.dir, test})
+		t.usedBy[testMain] = append(t.usedBy[testMain], test.symbol)
 	}
 }
 

@@ -23,7 +23,7 @@ var (
 // A change of access is made, and undone, by requests to the admin API.
 type change struct {
 	name     string
-	short    bool     // `make test` tries it
+	short    bool     // the short form tries it
 	room     string   // how the user gets into the room; empty: closedRoom
 	prepare  []string // before any client connects
 	do, undo []string

@@ -21,7 +21,6 @@ import (
 
 //suite:slow it starts pools of processes
 //suite:norace the nodes are processes of their own
-//suite:longbyhand it restores and starts three nodes for each of several hundred kills
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 
