@@ -7,7 +7,6 @@ package manual
 import (
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 	"sync"
 
@@ -66,42 +65,16 @@ type Match struct {
 }
 
 // Find returns what a person may mean by PAGE or PAGE#ANCHOR. PAGE is a name or a file, such as "operate/backup" or
-// "docs/operate/backup.md", or the end of a name, such as "backup". Names of earlier releases lead to their subject.
-func Find(pointer string) []Match {
-	wanted := parsePlace(pointer)
-	name := nameOf(wanted.page)
-	if page, anchor := locate(place{name, wanted.anchor}); page != nil {
+// "docs/operate/backup.md", or the end of a name, such as "backup".
+func Find(pointer string) (found []Match) {
+	file, anchor, _ := strings.Cut(pointer, "#")
+	name := nameOf(file)
+	if page := pageNamed(name); page != nil {
 		return []Match{{page, anchor}}
 	}
-	present := locateAll(namesEndingWith(name), wanted.anchor)
-	earlier := locateAll(earlierNamesEndingWith(name), wanted.anchor)
-	if len(present) == 0 || !slices.ContainsFunc(present, Match.exists) && slices.ContainsFunc(earlier, Match.exists) {
-		return earlier
-	}
-	return present
-}
-
-func (m Match) exists() bool {
-	_, ok := m.Page.Markdown(m.Anchor)
-	return ok
-}
-
-func namesEndingWith(last string) (names []string) {
 	for _, page := range pages() {
-		if path.Base(page.Name) == last {
-			names = append(names, page.Name)
-		}
-	}
-	return names
-}
-
-// locateAll returns the different places to which a section leads under these names.
-func locateAll(names []string, anchor string) (found []Match) {
-	for _, name := range names {
-		var match Match
-		match.Page, match.Anchor = locate(place{name, anchor})
-		if !slices.Contains(found, match) {
-			found = append(found, match)
+		if path.Base(page.Name) == name {
+			found = append(found, Match{page, anchor})
 		}
 	}
 	return found

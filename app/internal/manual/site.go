@@ -35,15 +35,14 @@ var (
 
 // view is what the layout shows: a page, the results of a search, or that there is no such page.
 type view struct {
-	Title     string
-	Page      *Page
-	Article   template.HTML
-	Signposts []signpost
-	Outline   []outlineEntry
-	Query     string
-	AllBooks  bool // the search includes the formats and the pages for contributors
-	Results   []result
-	NotFound  bool
+	Title    string
+	Page     *Page
+	Article  template.HTML
+	Outline  []outlineEntry
+	Query    string
+	AllBooks bool // the search includes the formats and the pages for contributors
+	Results  []result
+	NotFound bool
 }
 
 type outlineEntry struct {
@@ -72,13 +71,13 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	name := strings.Trim(strings.TrimPrefix(r.URL.Path, Path), "/")
 	query := boundQuery(r.URL.Query().Get("q"))
-	page, _ := locate(place{page: name})
+	page := pageNamed(name)
 	switch {
 	case name == "" && query != "":
 		allBooks := r.URL.Query().Get("books") == "all"
 		serveView(w, r, view{Title: "Search", Query: query, AllBooks: allBooks, Results: search(query, allBooks)})
 	case page != nil:
-		serveView(w, r, viewOf(page, name))
+		serveView(w, r, viewOf(page))
 	case name == "manual.css":
 		serveBytes(w, r, "text/css; charset=utf-8", styleSheet)
 	case isPicture("docs/" + name):
@@ -97,11 +96,9 @@ func serveOtherName(w http.ResponseWriter, r *http.Request, name string) {
 	serveView(w, r, view{Title: "No such page", NotFound: true})
 }
 
-// viewOf shows a page that was asked for under its present name or an earlier one.
-func viewOf(page *Page, name string) view {
-	html, signposts := page.withEarlierAnchors(name)
+func viewOf(page *Page) view {
 	//nolint:gosec // goldmark made the HTML from our own pages, and omits raw HTML
-	v := view{Title: page.Title(), Page: page, Article: template.HTML(html), Signposts: signposts}
+	v := view{Title: page.Title(), Page: page, Article: template.HTML(page.document().html)}
 	v.AllBooks = page.book() != mainBook
 	for _, s := range page.document().sections {
 		if s.level == 2 || s.level == 3 {

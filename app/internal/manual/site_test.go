@@ -183,3 +183,9 @@ func TestQueryIsBoundedText(t *testing.T) {
 		}
 	}
 }
+
+func TestSiteTakesTheEndOfAName(t *testing.T) {
+	if got, want := get(Path+"/backup").Header().Get("Location"), Path+"/operate/backup"; got != want {
+		t.Errorf("backup leads to %q, want %s", got, want)
+	}
+}
