@@ -235,9 +235,7 @@ func (c *Client) askReady(ctx context.Context, h *http.Client, node, base string
 	if err != nil {
 		return false, err
 	}
-	once := *h
-	once.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	resp, err := once.Do(r)
+	resp, err := h.Do(r)
 	if err != nil && ctx.Err() != nil {
 		return false, &unavailable{host: r.URL.Host, why: fmt.Sprint("no answer within ", c.pace.limit), timeout: true}
 	}

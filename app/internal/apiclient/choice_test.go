@@ -17,7 +17,7 @@ import (
 type fakeNode struct {
 	unready, hangs bool
 	apiHangs       bool
-	timeline       string            // empty: as before version 0.7
+	timeline       string            // empty: a proxy answers the probes
 	after          <-chan struct{}   // if set, probes wait for it
 	answers        map[string]string // by path after the API's prefix; others get 503
 	testEnded      <-chan struct{}

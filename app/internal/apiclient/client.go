@@ -20,6 +20,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
+	"parley/log/event"
 )
 
 // busyWithin is how long a request is repeated while the nodes are busy.
@@ -60,12 +61,10 @@ type Client struct {
 
 	directory *pooldir.Pool // in which the members of the pool are remembered; nil: nowhere
 
-	askAgainWithin time.Duration // see sendUntilServed
-
 	addresses      map[string]string // URLs of all nodes in dir by name, also of those that Options.Server excludes
 	oneServer      bool              // Options.Server is set
 	acceptsUnready bool              // see AcceptUnready
-	node           namedNode         // see OfNode and StayWith
+	node           event.NodeID      // see OfNode and StayWith
 	memory         *memory
 	pace           pace
 
@@ -150,7 +149,6 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 				if err := json.Unmarshal(s.Bytes(), &v); err != nil {
 					return fmt.Errorf("read the answer of %s: %w", resp.Request.URL.Host, err)
 				}
-				completeOlderProblem(&v.Problem)
 				return &v.Problem
 			}
 			if err := line(s.Bytes()); err != nil {
@@ -220,7 +218,7 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	for base, err := range c.currentCandidates(ctx, h, r) {
 		var resp *http.Response
 		if err == nil {
-			resp, err = c.sendUntilServed(ctx, h, base, r, body)
+			resp, err = c.sendToNode(ctx, h, base, r, body)
 		}
 		if ctx.Err() == nil {
 			c.memory.record(base, err)

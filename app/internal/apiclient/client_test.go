@@ -334,27 +334,15 @@ func TestNodeByName(t *testing.T) {
 	}
 }
 
-// If another node leads, the request is sent there with its credential.
-func TestSentToTheLeader(t *testing.T) {
+func TestCredentialFollowsNoRedirect(t *testing.T) {
 	s := newSite(t)
-	leader := s.serve(s.api)
-	other := s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		http.Redirect(w, r, "https://"+leader+r.URL.String(), http.StatusTemporaryRedirect)
+	target := s.serve(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		t.Error("the redirect was followed")
 	}))
-	var done []string
-	s.pool.Change = func(action string, id event.NodeID) error {
-		done = append(done, action+" "+string(id))
-		return nil
-	}
-	err := s.client(other).Do(t.Context(), Request{Method: "POST", Path: []string{"members"}, Body: adminapi.AddMember{ID: "n7", Addr: "x:1"}}, nil)
-	if err != nil || strings.Join(done, ",") != "add n7" {
-		t.Errorf("%v, %v", done, err)
-	}
-	away := s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		http.Redirect(w, r, "http://"+leader+"/", http.StatusTemporaryRedirect)
-	}))
-	if err := s.client(away).Do(t.Context(), getPool, nil); err == nil {
-		t.Error("a credential was sent without encryption")
+	redirecting := s.serve(http.RedirectHandler("https://"+target+"/", http.StatusTemporaryRedirect))
+	err := s.client(redirecting).Do(t.Context(), getPool, nil)
+	if err == nil || !strings.Contains(err.Error(), "307") {
+		t.Errorf("got %v, want the status of the redirect", err)
 	}
 }
 
@@ -446,14 +434,5 @@ func TestAdminPortIsNew(t *testing.T) {
 	}
 	if err := s.client(moved, api).Do(t.Context(), getPool, nil); err != nil {
 		t.Errorf("the next node is not asked: %v", err)
-	}
-}
-
-// A node that sends the request on to one that does not answer has answered.
-func TestRedirectedInVain(t *testing.T) {
-	s, gone := newSite(t), closed(t)
-	err := s.client(s.serve(http.RedirectHandler("https://"+gone+"/", http.StatusTemporaryRedirect)), gone).Do(t.Context(), getPool, nil)
-	if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "is for "+gone+", which does not answer") || strings.Contains(err.Error(), "start the pool") {
-		t.Error(err)
 	}
 }

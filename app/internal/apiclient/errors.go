@@ -12,6 +12,10 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/base/class"
+	"parley/projections/chat"
 )
 
 // ErrUnavailable says that no node could handle the request now: none answered, or none knows a leader.
@@ -82,64 +86,63 @@ func summary(failed []*unavailable) string {
 	return strings.Join(out, "; ")
 }
 
+// explainUnknown returns an error with advice if a node has refused a request because it does not know its route, one
+// of its parameters or one of its fields. Otherwise it returns nil.
+func explainUnknown(host string, p *adminapi.Problem) error {
+	var unknown string
+	switch p.Cause {
+	case chat.CauseUnknownRoute:
+		unknown = "this request (" + p.Detail + ")"
+	case chat.CauseUnknownField:
+		unknown = fmt.Sprintf("the field %q of this request", p.Subject)
+	case chat.CauseUnknownParameter:
+		unknown = fmt.Sprintf("the parameter %q of this request", p.Subject)
+	default:
+		return nil
+	}
+	return class.Errorf(p, "the node at %s does not know %s; it probably runs an older version than this program: "+
+		"see 'parley manual operate/upgrade'", host, unknown)
+}
+
+// IsUnknownParameter reports whether a node has refused a request because it does not know a parameter.
+func IsUnknownParameter(err error, name string) bool {
+	p, ok := errors.AsType[*adminapi.Problem](err)
+	return ok && p.Cause == chat.CauseUnknownParameter && p.Subject == name
+}
+
 func (c *Client) classify(base string, err error) error {
-	if errors.Is(err, errRedirected) {
-		return errRedirected
+	if cert, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
+		return fmt.Errorf("%s: %w: %v; %s", base, ErrUntrusted, cert.Err, c.adviceOnCertificate(cert.Err))
 	}
-	var cert *tls.CertificateVerificationError
-	untrusted := errors.As(err, &cert)
-	var ue *url.Error
-	asked := strings.TrimPrefix(base, "https://")
-	failed := asked
-	if errors.As(err, &ue) {
-		to, e := url.Parse(ue.URL)
-		if e == nil && to.Host != "" && (untrusted || errors.As(err, new(*net.OpError))) {
-			failed = to.Host
-		}
-		err = ue.Err
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		err = request.Err
 	}
-	if untrusted {
-		advice := "put the pool's ca.pem into the directory of the credential, or use --dir"
-		invalid := x509.CertificateInvalidError{}
-		switch {
-		case errors.As(cert.Err, &invalid) && invalid.Reason == x509.Expired:
-			advice = "make new ones with `parley pool renew` and copy them to the nodes"
-		case errors.As(cert.Err, new(x509.HostnameError)):
-			advice = "if the node has moved, make a new one with `parley pool renew` and copy it to the node"
-		case c.dir == "" && failed != asked:
-			advice = "nodes before version 0.4 do not pass requests on: use --dir, " +
-				"or add the pool's CA to the ca.pem next to the credential"
-		case c.dir != "":
-			advice = "the node does not belong to the pool in " + c.dir + ". If the pool was restored from a backup, use the directory of the new pool"
-		}
-		if failed != asked {
-			return deadEnd{fmt.Errorf("%s redirects the request to https://%s: %w: %w; %s",
-				base, failed, ErrUntrusted, cert.Err, advice)}
-		}
-		return fmt.Errorf("%s: %w: %v; %s", base, ErrUntrusted, cert.Err, advice)
-	}
-	var op *net.OpError
-	unsent := errors.As(err, &op) && op.Op == "dial"
-	if unsent {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		err = op.Err // the message already has the address
 	}
-	var sys *os.SyscallError
-	if errors.As(err, &sys) {
+	if sys, ok := errors.AsType[*os.SyscallError](err); ok {
 		err = sys.Err
 	}
 	why := err.Error()
 	if errors.As(err, new(tls.RecordHeaderError)) || errors.Is(err, http.ErrSchemeMismatch) {
 		why = notHTTPS
 	}
-	if failed != asked {
-		why = "the request is for " + failed + ", which does not answer: " + why
-		silent := &unavailable{host: asked, why: why, answered: true}
-		if unsent {
-			return deadEnd{silent}
-		}
-		return silent
-	}
 	network, ok := errors.AsType[net.Error](err)
 	timeout := ok && network.Timeout() || errors.Is(err, syscall.EHOSTUNREACH) // nobody answered the address lookup
-	return &unavailable{host: asked, why: why, timeout: timeout}
+	return &unavailable{host: strings.TrimPrefix(base, "https://"), why: why, timeout: timeout}
+}
+
+// adviceOnCertificate says what to do about the fault of a node's certificate.
+func (c *Client) adviceOnCertificate(fault error) string {
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](fault)
+	switch {
+	case isInvalid && invalid.Reason == x509.Expired:
+		return "make new ones with `parley pool renew` and copy them to the nodes"
+	case errors.As(fault, new(x509.HostnameError)):
+		return "if the node has moved, make a new one with `parley pool renew` and copy it to the node"
+	case c.dir != "":
+		return "the node does not belong to the pool in " + c.dir +
+			". If the pool was restored from a backup, use the directory of the new pool"
+	}
+	return "put the pool's ca.pem into the directory of the credential, or use --dir"
 }

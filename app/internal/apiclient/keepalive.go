@@ -25,10 +25,6 @@ func (c *Client) doKeptAlive(ctx context.Context, r Request, out any) error {
 		}
 		return decodeLine(line, out)
 	})
-	if IsUnknownParameter(err, adminapi.KeepAliveParam) { // a node before release 0.5, which has done nothing
-		r.KeepAlive = false
-		return c.Do(ctx, r, out)
-	}
 	if err == nil && !answered { // a proxy can turn a broken connection into an orderly end
 		return class.Errorf(ErrBroken, "the answer ended without a result; see the node's server log, and try again")
 	}

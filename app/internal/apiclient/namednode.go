@@ -8,15 +8,10 @@ import (
 	"parley/log/event"
 )
 
-// namedNode is the node that shall answer the requests of a client, whichever node gets them.
-type namedNode struct {
-	id       event.NodeID // empty: any
-	optional bool         // a node before version 0.7, which cannot pass the request on, may answer itself
-}
-
-func (n namedNode) addTo(r Request) Request {
-	if n.id != "" {
-		query := url.Values{adminapi.NodeParam: {string(n.id)}}
+// withNode adds to a request the node that shall answer it, whichever node gets it.
+func (c *Client) withNode(r Request) Request {
+	if c.node != "" {
+		query := url.Values{adminapi.NodeParam: {string(c.node)}}
 		maps.Copy(query, r.Query)
 		r.Query = query
 	}
@@ -27,17 +22,15 @@ func (n namedNode) addTo(r Request) Request {
 // with adminapi.NodeParam. An empty id means any node.
 func (c *Client) OfNode(id event.NodeID) *Client {
 	named := *c
-	named.node = namedNode{id: id}
+	named.node = id
 	return &named
 }
 
 // StayWith is OfNode for the node that has answered the first request of a command, so that a load balancer does not
 // spread the other requests.
 func (c *Client) StayWith(id event.NodeID) *Client {
-	if c.node.id != "" || !c.oneServer {
+	if c.node != "" || !c.oneServer {
 		return c
 	}
-	staying := *c
-	staying.node = namedNode{id: id, optional: true}
-	return &staying
+	return c.OfNode(id)
 }

@@ -12,8 +12,7 @@ import (
 // namesWithin limits each request for names. Output can do without them, so it does not wait for a busy pool.
 const namesWithin = 10 * time.Second
 
-// Names returns the names of objects by their ids, without those that the caller may not see. Nodes before release 0.4
-// refuse the request.
+// Names returns the names of objects by their ids, without those that the caller may not see.
 func (c *Client) Names(ctx context.Context, ids []string) (map[string]string, error) {
 	unrecorded := *c
 	unrecorded.purpose = "" // only recorded reads take one

@@ -34,7 +34,7 @@ type Options struct {
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
 	c := &Client{dir: o.Dir, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
-	c.askAgainWithin, c.pace, c.memory = askAgainWithin, defaultPace, newMemory()
+	c.pace, c.memory = defaultPace, newMemory()
 	c.addresses, c.oneServer = map[string]string{}, o.Server != ""
 	caFile := ""
 	if o.Dir != "" {
@@ -133,18 +133,8 @@ func newTransport(trust *tls.Config, answer time.Duration) *http.Transport {
 func newHTTP(transport http.RoundTripper) *http.Client {
 	return &http.Client{
 		Transport: transport,
-		// A node before version 0.4 redirects a change of the membership to the leader. That is safe: the address
-		// comes from a node with a trusted certificate, and the leader needs one too.
-		CheckRedirect: func(r *http.Request, via []*http.Request) error {
-			if len(via) > 3 {
-				return errors.New("the request was redirected more than three times")
-			}
-			if r.URL.Scheme != "https" {
-				return fmt.Errorf("the request was redirected to %s, which is not an HTTPS address", r.URL)
-			}
-			r.Header.Set("Authorization", via[0].Header.Get("Authorization"))
-			return nil
-		},
+		// No node redirects, and the credential is only for the address that was given.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }
 

@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"parley/internal/admin/objects"
-	"parley/internal/front/answer"
-	"parley/projections/chat"
 )
 
 // decoding is a proxy that decodes and cleans paths, as nginx does with a slash after proxy_pass. Like some others, it
@@ -21,36 +19,18 @@ func decoding(next http.Handler) http.Handler {
 	})
 }
 
-// before04 refuses the parameter for names, as nodes before version 0.4 do.
-func before04(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Has("in_path") {
-			const text = `GET /categories/{category} has no parameter "in_path"`
-			answer.WriteProblem(w, chat.Refuse(chat.CodeInvalid, text))
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
 func TestNamesThatProxiesRewrite(t *testing.T) {
 	s := newSite(t)
-	proxied, older := s.client(s.serve(decoding(s.api))), s.client(s.serve(before04(s.api)))
+	proxied := s.client(s.serve(decoding(s.api)))
 	names := []string{"2026/14", "a//b/", "a/../b", ".", "..", "-", "100%", "%2F", `EMEA\Sales`, "a?b#c;d", "/"}
 	for _, name := range names {
 		create := Request{Method: "POST", Path: []string{"categories"}, Body: map[string]string{"name": name}}
 		if err := proxied.Do(t.Context(), create, nil); err != nil {
 			t.Fatalf("%q: %v", name, err)
 		}
-		clients := []*Client{proxied, older}
-		if name == "/" { // no route of an older node matches it
-			clients = clients[:1]
-		}
-		for i, c := range clients {
-			var got objects.Category
-			if err := c.Do(t.Context(), Get(nil, "categories", name), &got); err != nil || got.Category != name {
-				t.Errorf("client %d, %q: %q, %v", i, name, got.Category, err)
-			}
+		var got objects.Category
+		if err := proxied.Do(t.Context(), Get(nil, "categories", name), &got); err != nil || got.Category != name {
+			t.Errorf("%q: %q, %v", name, got.Category, err)
 		}
 	}
 }

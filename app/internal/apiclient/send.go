@@ -31,18 +31,6 @@ func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r 
 	return resp, err
 }
 
-// send sends the request to one address. It returns only successful answers; the caller must close the body.
-func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
-	resp, err := c.roundTrip(ctx, h, base, namesInQuery(c.node.addTo(r)), body)
-	if c.node.optional && IsUnknownParameter(err, adminapi.NodeParam) {
-		resp, err = c.roundTrip(ctx, h, base, namesInQuery(r), body)
-	}
-	if IsUnknownParameter(err, answer.InPath) { // a node before version 0.4 takes names only in the path
-		return c.roundTrip(ctx, h, base, c.node.addTo(r), body)
-	}
-	return resp, err
-}
-
 // namesInQuery moves the names that a proxy may refuse or rewrite from the path of a request into its query.
 func namesInQuery(r Request) Request {
 	query := url.Values{}
@@ -57,9 +45,10 @@ func namesInQuery(r Request) Request {
 	return r
 }
 
-// roundTrip is send for a request as it is.
-func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r Request,
+// send sends the request to one address. It returns only successful answers; the caller must close the body.
+func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request,
 	body []byte) (*http.Response, error) {
+	r = namesInQuery(c.withNode(r))
 	segments := make([]string, len(r.Path))
 	for i, s := range r.Path {
 		segments[i] = answer.EscapeSegment(s)
@@ -130,8 +119,7 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 		pause := time.Duration(p.RetryAfter) * time.Second
 		return nil, &unavailable{host: req.URL.Host, why: p.Detail, answered: true, pause: pause}
 	}
-	completeOlderProblem(p)
-	if err := explainOlderNode(req.URL.Host, p); err != nil {
+	if err := explainUnknown(req.URL.Host, p); err != nil {
 		return nil, err
 	}
 	if p.Cause == chat.CauseOtherAddress {

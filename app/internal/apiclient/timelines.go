@@ -20,7 +20,7 @@ import (
 
 // timelines is what the nodes have told in their answers to probes.
 type timelines struct {
-	told   map[string]uint64 // by URL; nodes before version 0.7 tell nothing
+	told   map[string]uint64 // by URL
 	newest uint64
 	stored uint64 // in the pool's directory
 	warned bool

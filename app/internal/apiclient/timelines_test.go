@@ -71,13 +71,13 @@ func TestRememberedTimelineKeepsChangesFromTheOldPool(t *testing.T) {
 	}
 }
 
-func TestOlderReleaseIsAskedForItsTimeline(t *testing.T) {
+func TestNodeIsAskedForATimelineThatItsProbeLacks(t *testing.T) {
 	for own, wantChanges := range map[string]int{`{"timeline":7}`: 0, `{}`: 1} {
-		older := &fakeNode{answers: map[string]string{"node": own, "pool": "{}"}}
-		newer := &fakeNode{timeline: "7", answers: answersPool}
-		err := waitingForAll(clientOfFakes(t, older, newer)).Do(t.Context(), changePool, nil)
-		if err != nil || newer.asked() != wantChanges {
-			t.Error(own, err, older, newer)
+		proxied := &fakeNode{answers: map[string]string{"node": own, "pool": "{}"}}
+		direct := &fakeNode{timeline: "7", answers: answersPool}
+		err := waitingForAll(clientOfFakes(t, proxied, direct)).Do(t.Context(), changePool, nil)
+		if err != nil || direct.asked() != wantChanges {
+			t.Error(own, err, proxied, direct)
 		}
 	}
 }

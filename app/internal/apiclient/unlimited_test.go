@@ -161,22 +161,13 @@ func TestKeptAliveRequest(t *testing.T) {
 			fmt.Fprint(w, lines)
 		}
 	}
-	older := func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.RawQuery == "" {
-			fmt.Fprint(w, status)
-			return
-		}
-		w.WriteHeader(http.StatusBadRequest)
-		fmt.Fprint(w, `{"status":400,"detail":"POST /rebuild has no parameter \"keep_alive\""}`)
-	}
 	for name, c := range map[string]struct {
 		node http.HandlerFunc
 		want string
 	}{
-		"result":     {streams("\n\n" + status + "\n"), "7 <nil>"},
-		"older node": {older, "7 <nil>"},
-		"problem":    {streams("\n" + `{"problem":{"detail":"the disk is full"}}` + "\n"), "0 the disk is full"},
-		"cut off":    {streams("\n\n"), "0 the answer ended without a result"},
+		"result":  {streams("\n\n" + status + "\n"), "7 <nil>"},
+		"problem": {streams("\n" + `{"problem":{"detail":"the disk is full"}}` + "\n"), "0 the disk is full"},
+		"cut off": {streams("\n\n"), "0 the answer ended without a result"},
 	} {
 		r := rebuild()
 		r.KeepAlive = true

@@ -6,8 +6,8 @@ import (
 	"parley/internal/text/filename"
 )
 
-// blockedWarnings names the entries of files.blocked that block nothing, or not what they seem to block. Release 0.6
-// has started with such entries, so Check does not refuse them.
+// blockedWarnings names the entries of files.blocked that block nothing, or not what they seem to block. Check does
+// not refuse them, so that they keep no node from starting.
 func (c *Config) blockedWarnings() (out []string) {
 	_, ignored := filename.ParseExtensions(c.Files.Blocked)
 	for _, entry := range ignored {

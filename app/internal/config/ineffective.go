@@ -19,7 +19,7 @@ func (c *Config) Ineffective(now time.Time) []string {
 }
 
 // ineffectiveKeyWarnings names the keys that differ from their defaults, although their feature is off. Check accepts
-// most such keys, as release 0.6 did. If Check refuses a key of a feature, that feature gets no warning.
+// most such keys. If Check refuses a key of a feature, that feature gets no warning.
 func (c *Config) ineffectiveKeyWarnings(now time.Time) (out []string) {
 	// A key belongs to the first feature that has its prefix.
 	features := []struct {

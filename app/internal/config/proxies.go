@@ -46,9 +46,6 @@ func (c *Config) checkProxies(k *checker) {
 	}
 }
 
-// afterUpgrade ends the advice to add a key that is new in version 0.4.
-const afterUpgrade = ". Version 0.3 refuses this key, so during an upgrade add it after `parley pool upgrade finish`"
-
 // proxyWarnings names what a node must guess about its proxies, and nodes that it would take for proxies.
 func (c *Config) proxyWarnings() (out []string) {
 	if len(c.TrustedProxies) == 0 {
@@ -57,11 +54,11 @@ func (c *Config) proxyWarnings() (out []string) {
 	if c.ProxyProtocol == nil {
 		out = append(out, "proxy_protocol: it is not set, so clients can choose their address behind a proxy that "+
 			"only passes bytes on; list the listeners to which the proxies send the PROXY protocol, such as [sips], "+
-			"or write none"+afterUpgrade)
+			"or write none")
 	}
 	if c.ForwardedHeader == "" {
 		out = append(out, "forwarded_header: it is not set, so clients can hide their address with the header that "+
-			"the proxy does not write; set it to X-Forwarded-For, Forwarded or none"+afterUpgrade)
+			"the proxy does not write; set it to X-Forwarded-For, Forwarded or none")
 	}
 	if !slices.Contains(c.ProxyProtocol, "https") {
 		return out

@@ -15,7 +15,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/past/walls"
 	"parley/log/event"
-	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
 
@@ -45,12 +44,12 @@ func AskInSteps(ctx context.Context, c *apiclient.Client, step func(string)) (f 
 			return nil
 		},
 		func() error { return f.askFeeds(ctx, c) },
-		func() (err error) {
-			f.Upgrade, err = askUpgrade(ctx, c)
-			return err
-		},
+		func() error { return optional(c.Do(ctx, apiclient.Get(nil, "upgrade"), &f.Upgrade)) },
 		func() error { return f.askWhatIsAllowed(ctx, c, seen) },
 	)
+	if len(tooOld(f)) > 0 { // such a pool does not answer every question
+		return f, nil
+	}
 	if err == nil {
 		f.askMissingMachines(ctx, c)
 	}
@@ -87,10 +86,9 @@ func sideBySide(oneByOne time.Duration, questions ...func() error) error {
 	return cmp.Or(errs...)
 }
 
-// optional drops the error of a node that does not know a question, because it is of an earlier release, or that
-// cannot answer it now.
+// optional drops the error of a node that cannot answer a question now.
 func optional(err error) error {
-	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
+	if errors.Is(err, apiclient.ErrUnavailable) {
 		return nil
 	}
 	return err
@@ -131,16 +129,9 @@ func (f *Facts) askWhatIsAllowed(ctx context.Context, c *apiclient.Client, nodes
 			return nil
 		}),
 		with(roles.HoldRead, func() error {
-			overview, err := askCompliance(ctx, c)
-			if err == nil {
-				f.Compliance = overview
-			}
-			return err
+			return c.Do(ctx, apiclient.Get(nil, "compliance-overview"), &f.Compliance)
 		}),
-		with(roles.AdminRead, func() (err error) {
-			f.FactorRule, err = askFactorRule(ctx, c)
-			return err
-		}),
+		with(roles.AdminRead, func() error { return c.Do(ctx, apiclient.Get(nil, "second-factor"), &f.FactorRule) }),
 		func() (err error) {
 			f.SignIn, err = askSignIn(ctx, c, self.May)
 			return err

@@ -73,7 +73,7 @@ func inFuture(t time.Time) string {
 // scheduled says what the leader has found in the destination of a schedule that works. now is a Unix time.
 func scheduled(leader event.NodeID, now int64, b *adminapi.ScheduledBackup, out *findings) {
 	since := func(then int64) time.Duration { return time.Duration(max(0, now-then)) * time.Second }
-	if b.Checked == 0 { // as with a leader of release 0.4
+	if b.Checked == 0 { // the leader has not looked yet
 		out.unknown("backup", leader, "whether %s still has the newest backup, which is %v old; "+
 			"`parley doctor --backup DIR` looks at its files", b.To, since(b.Last))
 		return
@@ -102,7 +102,7 @@ func adviseOnBackup(out *findings, format string, args ...any) {
 func unscheduled(f Facts, out *findings) {
 	var last *adminapi.BackupRun
 	for _, m := range f.known() {
-		if m.Backup != nil || m.Alike["backup"] != "" {
+		if m.Backup != nil || m.Settings["backup.dir"] != "" || m.Settings["backup.s3.endpoint"] != "" {
 			return
 		}
 		if run := m.LastBackup; run != nil && (last == nil || run.At > last.At) {

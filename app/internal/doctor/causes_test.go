@@ -99,7 +99,7 @@ var oneFault = map[string]struct {
 		report(f, adminapi.Symptom{Check: "feeds", Text: "not on n1", Kind: symptom.Delivery, Feed: "archive"}, 0)
 		report(f, adminapi.Symptom{Check: "feeds", Text: "not on n2", Kind: symptom.Delivery, Feed: "archive"}, 1)
 	}, "nodes: "},
-	"a node of 0.6 has a failing feed": {func(f *Facts) {
+	"a problem of the feeds names no feed": {func(f *Facts) {
 		say(f, "feeds: feed archive: denied", 0)
 		f.Feeds[0].LastError = "denied"
 	}, "feeds: feed archive: denied"},

@@ -77,24 +77,17 @@ func firstToFill(machines []adminapi.Machine, now time.Time) string {
 }
 
 // withoutForecast returns the part of a line that names the nodes that cannot tell when their disk will be full.
-func withoutForecast(machines []adminapi.Machine) (text string) {
-	var older, young []event.NodeID
+func withoutForecast(machines []adminapi.Machine) string {
+	var young []event.NodeID
 	missingDays := 0
 	for _, m := range machines {
-		switch {
-		case m.GrowthDays == 0:
-			older = append(older, m.Node)
-		case !hasForecast(m):
+		if !hasForecast(m) {
 			young, missingDays = append(young, m.Node), max(missingDays, forecastAfter-m.GrowthDays)
 		}
 	}
-	if len(young) > 0 {
-		text = fmt.Sprintf("; no forecast yet for %s: it needs readings of %s",
-			event.And(young), plain.Count(missingDays, "more day"))
+	if len(young) == 0 {
+		return ""
 	}
-	if len(older) > 0 {
-		text += fmt.Sprintf("; no forecast for %s: it needs version 0.5 there, and on the node that was asked",
-			event.And(older))
-	}
-	return text
+	return fmt.Sprintf("; no forecast yet for %s: it needs readings of %s",
+		event.And(young), plain.Count(missingDays, "more day"))
 }

@@ -21,10 +21,9 @@ func TestDiskForecast(t *testing.T) {
 			least + "n1 fills first: at 0 kB more a day the disk will not be full within ten years"},
 		"a young pool with an import": {[3]uint64{40e9, 40e9, 40e9}, [3]int{2, 2, 7},
 			least + "no forecast yet for n1, n2 and n3: it needs readings of 6 more days"},
-		"a mixed pool": {[3]uint64{1e8, 40e9, 0}, [3]int{15, 0, 7},
+		"a mixed pool": {[3]uint64{1e8, 40e9, 0}, [3]int{15, 1, 7},
 			least + "on n1, at 100.0 MB more a day the disk will be full around 2032-09-17; " +
-				"no forecast yet for n3: it needs readings of 1 more day; " +
-				"no forecast for n2: it needs version 0.5 there, and on the node that was asked"},
+				"no forecast yet for n2 and n3: it needs readings of 7 more days"},
 	} {
 		f := healthy()
 		for i := range f.Machines {

@@ -138,16 +138,10 @@ func (f findings) bads() (n int) {
 // Examine returns what it finds, at least one line for each thing it looks at. The problems come first: the most
 // fundamental cause, its consequences, then the next cause.
 func Examine(f Facts) []Finding {
+	if old := tooOld(f); len(old) > 0 {
+		return append(old, Problems(f.Nodes, f.Outsiders...)...)
+	}
 	var out findings
-	for _, n := range f.Nodes {
-		if n.FirstRelease() {
-			out.bad("versions", n.Node, "version %s does not report its health, so nothing else was checked: "+
-				"upgrade it ('parley manual changelog#upgrade-from-01')", n.Version)
-		}
-	}
-	if len(out) > 0 {
-		return out
-	}
 	for _, look := range []func(Facts, *findings){health, versions, outsiders, members, machines, quorum, votes, sites,
 		clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
@@ -412,17 +406,11 @@ func settings(f Facts, out *findings) {
 	}
 }
 
-// differences compares the pool-wide settings. While a node is too old to tell them, it compares their summaries.
+// differences compares the pool-wide settings.
 func differences(machines []adminapi.Machine) []config.Difference {
-	onlySummaries := slices.ContainsFunc(machines, func(m adminapi.Machine) bool { return m.Settings == nil })
 	byNode := map[string]config.Settings{}
 	for _, m := range machines {
-		switch {
-		case !onlySummaries:
-			byNode[string(m.Node)] = m.Settings
-		case m.Alike != nil:
-			byNode[string(m.Node)] = config.FromAlike(m.Alike)
-		}
+		byNode[string(m.Node)] = m.Settings
 	}
 	return config.Differences(byNode)
 }

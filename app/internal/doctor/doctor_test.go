@@ -31,8 +31,13 @@ func TestExamine(t *testing.T) {
 		change func(*Facts)
 		want   string // check, nodes and a part of the text of what is not OK
 	}{
-		"all is well":                 {func(*Facts) {}, ""},
-		"a node of the first release": {func(f *Facts) { f.Nodes[1].Version, f.Nodes[1].Ready = "0.1.0-dev", false }, "versions/n2/does not report its health"},
+		"all is well": {func(*Facts) {}, ""},
+		"a node is too old": {func(f *Facts) { f.Nodes[1].Version, f.Machines[1].SpareVoters = "0.6.0", -1 },
+			"versions/n2/too old for a rolling upgrade: back up the pool, stop all nodes"},
+		"the data is too old": {func(f *Facts) {
+			f.Upgrade, f.Machines = &adminapi.Upgrade{Format: "0.6"}, nil
+			f.Nodes[0].Problems = []string{"disk: full"}
+		}, "upgrade//format 0.6, which is too old\nhealth/n1/disk: full"},
 		"four voters": {func(f *Facts) {
 			f.Nodes = append(f.Nodes, adminapi.NodeStatus{Node: "n4", State: adminapi.StateVoter, Version: "1.0", Ready: true})
 		}, "quorum//choose an odd number"},
@@ -65,9 +70,9 @@ func TestExamine(t *testing.T) {
 		"one node lacks the public certificate": {func(f *Facts) {
 			f.Machines[0].PublicCertificate, f.Machines[1].PublicCertificate = now.Unix()+1e6, now.Unix()+1e6
 		}, "certificates/n3/no certificate for browsers"},
-		"the leader makes no backups, and n3 is too old to tell": {func(f *Facts) {
-			f.Machines[0].Alike, f.Machines[1].Alike = map[string]string{"backup": ""}, map[string]string{"backup": "s3://b/chat"}
-		}, "settings//backup is not set on n1 but s3://b/chat on n2"},
+		"the leader makes no backups": {func(f *Facts) {
+			f.Machines[1].Settings = map[string]string{"backup.dir": "chat"}
+		}, "settings//backup.dir is not set on n1, n3 but chat on n2"},
 		"two versions": {func(f *Facts) { f.Nodes[1].Version = "1.1" }, "versions/n1, n3/runs 1.0\nversions/n2/runs 1.1"},
 		"a voter does not take part": {func(f *Facts) {
 			for i := range f.Machines {

@@ -228,7 +228,7 @@ func isSourceOfStatus(health, status Finding) bool {
 	if !health.is(check) {
 		return false
 	}
-	if h.Feed == "" { // a node before 0.7 does not say which feed it means, and nor does a feed that is missing
+	if h.Feed == "" { // the problem of a feed that is missing names no feed
 		return status.onlyOn(health.nodes())
 	}
 	return h.Feed == s.Feed && (h.Kind == s.Kind || s.Kind == symptom.Files)

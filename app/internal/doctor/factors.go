@@ -1,34 +1,20 @@
 package doctor
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"strings"
 
-	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
-	"parley/projections/chat"
 )
 
-// askFactorRule returns nil if the node that answers is of an earlier release, or cannot answer now.
-func askFactorRule(ctx context.Context, c *apiclient.Client) (*adminapi.FactorRule, error) {
-	rule := new(adminapi.FactorRule)
-	err := c.Do(ctx, apiclient.Get(nil, "second-factor"), rule)
-	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
-		return nil, nil
-	}
-	return rule, err
-}
-
-// secondFactor recommends the requirement where accounts have roles. It cannot be set before the upgrade is finished.
+// secondFactor recommends the requirement where accounts have roles.
 func secondFactor(f Facts, out *findings) {
 	rule := f.FactorRule
 	if rule != nil && rule.Everybody {
 		*out = append(*out, factorOfEverybody(rule))
 		return
 	}
-	if rule == nil || len(rule.Enrolled)+len(rule.NotEnrolled) == 0 || f.Upgrade != nil && !f.Upgrade.Finished {
+	if rule == nil || len(rule.Enrolled)+len(rule.NotEnrolled) == 0 {
 		return
 	}
 	finding := Finding{Check: "sign-in", OK: true, Advice: true}

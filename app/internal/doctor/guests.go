@@ -2,14 +2,12 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"net/url"
 	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // Guest is what the checks need of a guest's account.
@@ -20,12 +18,9 @@ type Guest struct {
 	MailRefused string          `json:"mail_refused"`
 }
 
-// askGuests returns the guests who may chat. Nodes before release 0.7 refuse the query, and have none.
+// askGuests returns the guests who may chat.
 func askGuests(ctx context.Context, c *apiclient.Client) (all []Guest, err error) {
 	err = c.Do(ctx, apiclient.Get(url.Values{"guests": {"true"}, "enabled": {"true"}}, "users"), &all)
-	if errors.Is(err, chat.ErrInvalid) {
-		return nil, nil
-	}
 	return all, err
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // adviseOfIneffectiveSettings names the settings that have no effect, and reports whether there are any. They do not
-// change doctor's exit status, because release 0.6 has passed such configurations.
+// change doctor's exit status, because the pool works with them.
 func adviseOfIneffectiveSettings(machines []adminapi.Machine, out *findings) bool {
 	nodesByWarning := map[string][]event.NodeID{}
 	for _, machine := range machines {

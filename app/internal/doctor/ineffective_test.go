@@ -5,7 +5,6 @@ import (
 	"testing"
 )
 
-// Scripts that were written for release 0.6 must get the same exit status.
 func TestIneffectiveSettingIsOnlyAdvice(t *testing.T) {
 	facts := healthy()
 	facts.Machines[0].Ineffective = []string{"backup.keep: it has no effect"}

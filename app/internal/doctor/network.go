@@ -10,15 +10,11 @@ import (
 	"parley/log/event"
 )
 
-// networkViews returns what the members know of each other, and the members that run without being able to tell.
-func (f Facts) networkViews() (views []network.View, running []event.NodeID) {
+// networkViews returns what the members know of each other. A node that has only just started has no view.
+func (f Facts) networkViews() (views []network.View) {
 	for _, n := range f.Nodes {
-		switch {
-		case n.State == adminapi.StateOutside:
-		case n.Network != nil:
+		if n.State != adminapi.StateOutside && n.Network != nil {
 			views = append(views, network.View{Node: n.Node, NetworkView: *n.Network})
-		case n.Version != "" && !event.Knows(n.Version, "v0.7"): // a newer node without a view has only just started
-			running = append(running, n.Node)
 		}
 	}
 	for _, n := range f.Nodes {
@@ -29,13 +25,12 @@ func (f Facts) networkViews() (views []network.View, running []event.NodeID) {
 			}
 		}
 	}
-	return views, running
+	return views
 }
 
 // networkFaults adds a finding for each cause. It returns the nodes whose own text of the check nodes adds nothing.
 func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
-	views, running := f.networkViews()
-	for _, cause := range network.Diagnose(views, running...) {
+	for _, cause := range network.Diagnose(f.networkViews()) {
 		finding := Finding{Check: "health", Nodes: joinNodes(cause.Nodes), Text: "nodes: " + cause.Text,
 			about: &subject{topic: "nodes", involved: cause.Nodes}}
 		if cause.SeenBy != "" {
@@ -55,8 +50,8 @@ func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
 
 // remainingMajority adds what the pool can still lose, as a consequence of the findings of networkFaults.
 func remainingMajority(f Facts, out *findings) {
-	views, running := f.networkViews()
-	if text := network.MajorityText(views); text != "" && len(network.Diagnose(views, running...)) > 0 {
+	views := f.networkViews()
+	if text := network.MajorityText(views); text != "" && len(network.Diagnose(views)) > 0 {
 		out.badAbout(subject{topic: topicVotersAway}, "quorum", "", "%s", text)
 	}
 }
@@ -64,8 +59,7 @@ func remainingMajority(f Facts, out *findings) {
 // MayBeCutOff reports whether the nodes that answer reach no majority, although one may work beyond a fault of the
 // network.
 func MayBeCutOff(nodes []adminapi.NodeStatus) bool {
-	views, _ := Facts{Nodes: nodes}.networkViews()
-	return network.MayBeCutOff(views)
+	return network.MayBeCutOff(Facts{Nodes: nodes}.networkViews())
 }
 
 // pastElections reminds of repeated elections of which the health check no longer warns.

@@ -104,7 +104,7 @@ func TestACutOffNodeDoesNotSpeakForThePool(t *testing.T) {
 	}
 }
 
-// Nodes of release 0.6 have no views, and a node that has lost its data directory has none either.
+// Nodes that have only just started have no views, and a node that has lost its data directory has none either.
 func TestNoAdviceToStartANodeThatAnswers(t *testing.T) {
 	const startIt = "nodes: the other does not answer: start it, or remove it"
 	unreached := adminapi.Symptom{Check: "nodes", Kind: symptom.Unreached, Text: "it runs, but n1 cannot reach it"}

@@ -7,7 +7,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
-	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -32,9 +31,6 @@ func askMailFeeds(ctx context.Context, c *apiclient.Client, all []adminapi.FeedS
 
 // participants recommends the form with recipients for the feeds whose administrators have not chosen a form.
 func participants(f Facts, out *findings) {
-	if f.Upgrade == nil || !event.Knows(f.Upgrade.Format, event.Format05) {
-		return
-	}
 	for _, feed := range f.MailFeeds {
 		if feed.Options[adminapi.OptionParticipants] != "" {
 			continue

@@ -12,13 +12,9 @@ func TestParticipants(t *testing.T) {
 		return adminapi.Feed{FeedStatus: adminapi.FeedStatus{Feed: name, Adapter: "eml", Offset: 41},
 			Configured: configured, Options: map[string]string{"participants": form}}
 	}
-	f := Facts{Upgrade: &adminapi.Upgrade{Format: "0.4"}, MailFeeds: []adminapi.Feed{feed("old", "log", ""),
+	f := Facts{MailFeeds: []adminapi.Feed{feed("old", "log", ""),
 		feed("kept", "log", "sessions"), feed("new", "log", "recipients"), feed("static", "file", "")}}
 	var out findings
-	if participants(f, &out); len(out) > 0 {
-		t.Errorf("before the upgrade is finished: %v", out)
-	}
-	f.Upgrade.Format = "0.5"
 	participants(f, &out)
 	if len(out) != 2 || out[0].ToDo() || !strings.Contains(out[1].Text, "--from 42`") ||
 		!strings.Contains(out[0].Text, "`parley feed set old --option participants=recipients`") {

@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/log/event"
-	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
 
@@ -24,7 +22,7 @@ type SignInFacts struct {
 	Guests       []Guest // those who may chat
 }
 
-// askSignIn asks what the caller may read. Nodes before release 0.5 know none of it.
+// askSignIn asks what the caller may read.
 func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f SignInFacts, err error) {
 	err = c.Do(ctx, apiclient.Get(nil, "keys", "secrets"), &f.Secrets)
 	if err == nil && slices.Contains(may, roles.UserRead) {
@@ -39,10 +37,7 @@ func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f 
 	if err == nil && slices.Contains(may, roles.UserRead) {
 		f.Guests, err = askGuests(ctx, c)
 	}
-	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
-		return f, nil
-	}
-	return f, err
+	return f, optional(err)
 }
 
 func (f *findings) hint(check, format string, args ...any) {
@@ -73,7 +68,7 @@ func singleSignOn(f Facts, out *findings) {
 			"addresses that the provider does not send",
 			adminapi.Examples(accounts, len(accounts)))
 	}
-	if sso.Unrenewed > 0 && (f.Upgrade == nil || f.Upgrade.Finished) {
+	if sso.Unrenewed > 0 {
 		out.hint("sign-in", "%d of %d single sign-ons have no refresh token, so somebody who is disabled at the "+
 			"provider keeps access for oidc.lifetime_without_renewal. Providers give one for the scope offline_access "+
 			"in oidc.scopes, some only with oidc.ask_consent", sso.Unrenewed, sso.SignIns)
@@ -122,8 +117,7 @@ func devicePasswords(f Facts, out *findings) {
 	if rule != nil && (rule.Required || everybody) && rule.ByFrontEnds > 0 {
 		out.hint("sign-in", "%s", adminapi.FrontEndsNeedNoDevicePassword)
 	}
-	if rule != nil && !rule.Required && !everybody && f.FactorRule != nil && f.FactorRule.Required &&
-		(f.Upgrade == nil || f.Upgrade.Finished) {
+	if rule != nil && !rule.Required && !everybody && f.FactorRule != nil && f.FactorRule.Required {
 		out.hint("sign-in", "SIP clients sign in without a second factor: run `parley device-password require`")
 	}
 }

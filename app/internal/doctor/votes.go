@@ -53,14 +53,14 @@ func quorum(f Facts, out *findings) {
 	}
 }
 
-// spareVoters returns how many more voters the pool can lose. Nodes before version 0.7 have no views. Then the word of
-// the leader counts, because another node may have an old membership.
+// spareVoters returns how many more voters the pool can lose. A leader that has only just started has no view. Then
+// its word counts, because another node may have an old membership.
 func spareVoters(f Facts, known []adminapi.Machine) int {
 	leader := which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 	if len(leader) == 0 {
 		return -1
 	}
-	views, _ := f.networkViews()
+	views := f.networkViews()
 	if slices.ContainsFunc(views, func(v network.View) bool { return v.Node == leader[0] }) {
 		return network.PoolSpareVoters(views)
 	}
@@ -75,10 +75,9 @@ func spareVoters(f Facts, known []adminapi.Machine) int {
 func spareByStatus(nodes []adminapi.NodeStatus) int {
 	voters, running := 0, 0
 	for _, n := range nodes {
-		isDown := n.State == adminapi.StateDown
-		if n.Votes() || isDown && n.Vote == "" { // version 0.2 does not tell the vote of a node that is down
+		if n.Votes() {
 			voters++
-			if !isDown {
+			if n.State != adminapi.StateDown {
 				running++
 			}
 		}

@@ -18,10 +18,9 @@ type Cause struct {
 	SeenBy event.NodeID
 }
 
-// Diagnose returns the causes that some views show, the weightiest first. running has further nodes that are known
-// to run.
-func Diagnose(views []View, running ...event.NodeID) []Cause {
-	e := evidence{views: views, running: running}
+// Diagnose returns the causes that some views show, the weightiest first.
+func Diagnose(views []View) []Cause {
+	e := evidence{views: views}
 	faulty := e.faultyLinks()
 	causes := slices.Concat(e.returned(), e.diverged(), e.refusedCertificates(), e.absent(faulty))
 	for _, kind := range linkKinds {

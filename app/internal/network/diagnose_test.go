@@ -244,16 +244,6 @@ func TestTwoFaultsAreTwoCauses(t *testing.T) {
 	}
 }
 
-// A node of an older release has no view, but doctor knows that it runs.
-func TestANodeWithoutAViewRuns(t *testing.T) {
-	p := healthy(3, 0)
-	p.cut(3, 1, 2)
-	p[2].Node = ""
-	if causes := Diagnose(p.forDoctor(), "n3"); len(causes) != 1 || causes[0].Kind != BrokenLink {
-		t.Errorf("%+v", causes)
-	}
-}
-
 func TestRepeatedIncidents(t *testing.T) {
 	var incidents Incidents
 	start := time.Unix(0, 0)

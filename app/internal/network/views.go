@@ -47,8 +47,7 @@ func SpareVoters(members []adminapi.MemberView) int {
 
 // evidence is all views that are known.
 type evidence struct {
-	views   []View
-	running []event.NodeID // nodes that are known to run, although they have no view
+	views []View
 }
 
 // direct returns the views that are complete and current.
@@ -97,8 +96,7 @@ func (e evidence) observation(by, of event.NodeID) (observation, bool) {
 
 // speaks reports whether a node has just answered whoever asks, so that it runs beyond doubt.
 func (e evidence) speaks(node event.NodeID) bool {
-	hasView := slices.ContainsFunc(e.direct(), func(v View) bool { return v.Node == node })
-	return hasView || slices.Contains(e.running, node)
+	return slices.ContainsFunc(e.direct(), func(v View) bool { return v.Node == node })
 }
 
 // runs reports whether a node runs, although an observer does not hear it. When a node starts or stops, the others
