@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -168,7 +167,6 @@ func TestPastRetention(t *testing.T) {
 	}
 }
 
-// A target of version 0.2 has no timeline.
 func TestWithoutTimeline(t *testing.T) {
 	to := target(admintest.New(t, ""))
 	to.Timeline = nil
@@ -176,14 +174,5 @@ func TestWithoutTimeline(t *testing.T) {
 		if res, err := importer.Import(t.Context(), piece(t, 1, c.last), to, false, func(string, int) {}); err != nil || res.Skipped != c.skipped || res.Added != c.last-c.skipped {
 			t.Errorf("%+v, %v", res, err)
 		}
-	}
-}
-
-func TestImportWaitsForFormat03(t *testing.T) {
-	p := admintest.NewIn(t, "", oldlog.Format02)
-	before := p.State().Offset()
-	_, err := importer.Import(t.Context(), piece(t, 1, 3), target(p), false, func(string, int) {})
-	if !errors.Is(err, chat.ErrUnsupported) || p.State().Offset() != before {
-		t.Errorf("%v, with %d new events", err, p.State().Offset()-before)
 	}
 }

@@ -47,10 +47,8 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 	do(&chat.SetPolicy{Scope: "global", Info: event.PolicyInfo{Enabled: true}, Create: true})
 	do(&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: true, Description: "d"}, Create: true})
 	do(&chat.GrantPolicy{Users: []event.Principal{"sip:alice@contoso.test", "sip:carol@contoso.test"}, Scope: "user:sales"})
-	if p.State().Uses(event.Format07) {
-		grantees := []event.Principal{event.GroupPrincipal(desk), event.UnitPrincipal(europe)}
-		do(&chat.GrantPolicy{GroupsAndUnits: grantees, Scope: "user:sales"})
-	}
+	grantees := []event.Principal{event.GroupPrincipal(desk), event.UnitPrincipal(europe)}
+	do(&chat.GrantPolicy{GroupsAndUnits: grantees, Scope: "user:sales"})
 	do(&chat.SetConfiguration{Scope: "pool:contoso.test", Create: true, Info: event.ConfigurationInfo{DefaultChatHistory: 7, MaxFileSizeKB: 8, ParticipantUpdateLimit: 9,
 		RoomManagementURL: "https://rooms.test/", MessageSizeLimit: 7000, StorySizeLimit: 9000, SearchLimit: 50}})
 	do(&chat.SetCompliance{Scope: "site:ulm", Create: true, Info: event.ComplianceInfo{AdapterName: "n", AdapterType: "lyncxml", OutputDirectory: "/x", RunInterval: 60e9,

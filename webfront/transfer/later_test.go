@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -209,21 +208,16 @@ func (f firm) importedMessages() (all []*event.MessageImported) {
 }
 
 func TestOlderVersionsAreReported(t *testing.T) {
-	for format, isLinked := range map[string]bool{event.Format05: false, event.Format06: true} {
-		f := firm{admintest.NewIn(t, "", oldlog.Format02), t}
-		f.RaiseFormat(t, format)
-		f.load(editPeriod(t, 2, 3, 0))
-		if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {
-			t.Errorf("%s, a later period: %+v", format, res)
-		}
-		res := f.load(editPeriod(t, 1, 2, 0))
-		if res.Added != 2 || !tells(res, "only auditors", "1 in Desk;2 in Desk") ||
-			tells(res, "does not erase it", "") == isLinked {
-			t.Errorf("%s, an earlier period: %+v", format, res)
-		}
-		if all := f.importedMessages(); isLinked != (all[len(all)-1].VersionOf != 0) {
-			t.Errorf("%s: %+v", format, all[len(all)-1])
-		}
+	f := firm{admintest.New(t, ""), t}
+	f.load(editPeriod(t, 2, 3, 0))
+	if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {
+		t.Errorf("a later period: %+v", res)
+	}
+	if res := f.load(editPeriod(t, 1, 2, 0)); res.Added != 2 || !tells(res, "only auditors", "1 in Desk;2 in Desk") {
+		t.Errorf("an earlier period: %+v", res)
+	}
+	if all := f.importedMessages(); all[len(all)-1].VersionOf == 0 {
+		t.Errorf("the older version does not name its message: %+v", all[len(all)-1])
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
-	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -315,25 +314,6 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 
 	importLevels(whole, exportformat.RoomDirectory)
 	sameRights(t, from.State(), whole.State())
-}
-
-// A pool that may still have nodes of release 0.6 refuses the file before it changes anything.
-func TestTightenedRulesWaitForTheFormat(t *testing.T) {
-	from, to := admintest.New(t, ""), admintest.NewIn(t, "", oldlog.Format02)
-	town(t, from, 0)
-	tighten(t, from)
-	lines := export(t, from, exporter.Selection{})
-	to.Advance(24 * time.Hour)
-	to.RaiseFormat(t, event.Format06)
-	head := to.Log.Head()
-	_, err := load(t, to, file(lines), false)
-	if !strings.Contains(fmt.Sprint(err), "pool upgrade finish") || to.Log.Head() != head {
-		t.Fatalf("in format 0.6: %v", err)
-	}
-	to.RaiseFormat(t, event.Format07)
-	if _, err := load(t, to, file(lines), false); err != nil {
-		t.Error(err)
-	}
 }
 
 // Quotas that came with the file do not refuse its shared files, and the pool's own quota does.

@@ -145,11 +145,3 @@ func TestFeedIsNoArchive(t *testing.T) {
 		}
 	}
 }
-
-func TestFeedNeedsFinishedUpgrade(t *testing.T) {
-	w, _ := adaptertest.Scene()
-	_, err := w.Do(asPool(&chat.SetFeed{Feed: "siem", Info: event.FeedInfo{Adapter: "syslog"}}))
-	if err == nil || !strings.Contains(err.Error(), "pool upgrade finish") {
-		t.Errorf("in a pool of an older format: %v", err)
-	}
-}

@@ -58,9 +58,7 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 	for w := range s.Walls() {
 		head.Walls = append(head.Walls, w.Info.Name)
 	}
-	if s.Uses(event.Format05) { // earlier releases refuse unknown fields
-		head.Omitted, e.onSides = e.omitted(), peopleOnSides(s)
-	}
+	head.Omitted, e.onSides = e.omitted(), peopleOnSides(s)
 	if sel.Since != 0 {
 		head.Since = sel.Since.String()
 	}
@@ -121,7 +119,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 			}
 			return exportformat.User{Row: exportformat.RowUser, User: u.URI, DisplayName: i.DisplayName, Email: i.Email, Enabled: i.Active(), Unit: i.Unit, Name: i.Name,
 				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, Title: i.Title, Bot: i.Bot,
-				ID: e.exportedID(u.URI), GuestUntil: guestUntil}
+				ID: e.s.People().ID(u.URI), GuestUntil: guestUntil}
 		})
 	case exportformat.RowFormerAddress:
 		return e.formerAddresses(ctx)
@@ -256,7 +254,7 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 			return err
 		}
 		row := e.message(r.ID, m)
-		row.Bot = m.Bot && e.s.Uses(event.Format06) // earlier releases refuse unknown fields
+		row.Bot = m.Bot
 		if err := annotate(id, m, &row); err != nil {
 			return err
 		}
@@ -289,11 +287,10 @@ func (e *exporter) each(ctx context.Context, r chat.Room, visit func(*history.Me
 	return nil
 }
 
-// all returns the candidates of a room in the order of posting. Nodes of version 0.2 import only ascending ids, so a pool that
-// may have one keeps to that order.
+// all returns the candidates of a room in the order of posting.
 func (e *exporter) all(ctx context.Context, r chat.Room) iter.Seq2[history.Message, error] {
 	return func(yield func(history.Message, error) bool) {
-		if r.LastImported != 0 && e.sel.Timeline != nil && e.s.Uses(event.Format03) {
+		if r.LastImported != 0 && e.sel.Timeline != nil {
 			t, err := e.sel.Timeline(ctx)
 			if err != nil {
 				yield(history.Message{}, err)

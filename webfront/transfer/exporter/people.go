@@ -9,18 +9,7 @@ import (
 	"parley/log/event"
 )
 
-// exportedID returns the id of an account. A pool that may have nodes of version 0.2 writes files that they can read.
-func (e *exporter) exportedID(user event.Principal) event.UserID {
-	if !e.s.Uses(event.Format03) {
-		return ""
-	}
-	return e.s.People().ID(user)
-}
-
 func (e *exporter) formerAddresses(ctx context.Context) error {
-	if !e.s.Uses(event.Format03) {
-		return nil
-	}
 	var rows []exportformat.FormerAddress
 	reused := map[event.Principal]bool{}
 	for o := range e.s.People().Former() {

@@ -37,7 +37,7 @@ func (e *exporter) omitted() (o exportformat.Omitted) {
 			}
 		}
 	}
-	if !slices.Contains(kinds, exportformat.RowPolicy) && e.s.Uses(event.Format07) { // 0.6 refuses unknown fields
+	if !slices.Contains(kinds, exportformat.RowPolicy) {
 		for policy := range e.s.Policies().Policies() {
 			if !policy.Info.Enabled {
 				o.ChatBans++
@@ -63,9 +63,6 @@ func (e *exporter) roomRow(r chat.Room) exportformat.Room {
 	isGone := func(who event.Principal) bool { return !e.s.Directory().Exists(who) } // a removed unit keeps its roles
 	for _, list := range exportformat.RoleLists(&row) {
 		*list = slices.DeleteFunc(*list, isGone)
-	}
-	if !e.s.Uses(event.Format05) { // earlier releases refuse unknown fields
-		return row
 	}
 	roles := slices.Collect(e.s.Access(r.ID))
 	if r.Info.Direct == 0 && !holds.IsImportedConversation(&r.Info, roles) {

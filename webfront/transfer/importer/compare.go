@@ -244,8 +244,8 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 			for _, h := range copies {
 				r.matched.add(h.ID)
 			}
-			c.noteMessage(r, m, whyOlderVersion(c.now()), false)
-			c.findInFile(b.room, m, whyOlderVersion(c.now()))
+			c.noteMessage(r, m, whyOlderVersion, false)
+			c.findInFile(b.room, m, whyOlderVersion)
 			unlike = append(unlike, imported)
 			continue
 		}

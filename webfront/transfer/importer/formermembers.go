@@ -12,7 +12,7 @@ import (
 )
 
 const whyNoFormerMembers = "holds and exports by person miss this conversation for former members who never wrote " +
-	"there, so name the room; only an import that creates it after `pool upgrade finish` records them"
+	"there, so name the room; only an import that creates it records them"
 
 // addFormerMembers names the people of a new direct conversation who get no role, so that legal holds and exports find
 // the conversation even if they never wrote there.
@@ -26,10 +26,6 @@ func (p *pass) addFormerMembers(ctx context.Context, v *exportformat.Room, creat
 		if p.authors[member] != nil && !slices.ContainsFunc(create.Access, hasRole) {
 			parties = append(parties, exportformat.Party{User: member})
 		}
-	}
-	if len(parties) > 0 && !p.now().Uses(event.Format05) {
-		p.notes.name(exportformat.RowRoom, whyNoFormerMembers, v.Name)
-		return nil
 	}
 	for _, party := range parties {
 		at, err := p.timeOfParty(party)

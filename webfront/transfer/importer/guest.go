@@ -92,13 +92,11 @@ func (p *pass) freeName(kind, name string, taken func(name string) bool) string 
 	}
 }
 
-// isOtherRoom returns a test whether a name is that of another room than the one with an id. Before format 0.5, the
-// names of categories count too (R12).
+// isOtherRoom returns a test whether a name is that of another room than the one with an id.
 func isOtherRoom(s *chat.State, room event.RoomID) func(name string) bool {
 	return func(name string) bool {
 		r, exists := s.RoomByName(name)
-		_, isCategory := s.CategoryByName(name)
-		return exists && r.ID != room || isCategory && !s.Uses(event.Format05)
+		return exists && r.ID != room
 	}
 }
 
@@ -106,8 +104,7 @@ func isOtherRoom(s *chat.State, room event.RoomID) func(name string) bool {
 func isOtherCategory(s *chat.State, category event.CategoryID) func(name string) bool {
 	return func(name string) bool {
 		c, exists := s.CategoryByName(name)
-		_, isRoom := s.RoomByName(name)
-		return exists && c.ID != category || isRoom && !s.Uses(event.Format05)
+		return exists && c.ID != category
 	}
 }
 

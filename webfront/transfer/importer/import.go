@@ -68,10 +68,6 @@ const (
 func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (exportformat.Result, error) {
 	check := newCheck(t, progress)
 	before := t.State()
-	// An import needs the ids of people and messages in any order, which came in one format with former addresses.
-	if err := before.CheckFormat(&event.FormerAddressImported{}); err != nil {
-		return exportformat.Result{DryRun: dryRun}, err
-	}
 	a, err := exportformat.NewReader(file)
 	if err != nil {
 		return exportformat.Result{}, refuse(err)

@@ -107,9 +107,6 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 		return nil
 	}
 	p.versions.apply(room, &m)
-	if p.guest != "" && !p.now().Uses(event.Format05) {
-		m.ThreadOnly = false // such a pool shows all replies in the room
-	}
 	if !p.now().ShowsHistory(room) {
 		p.notes.add(exportformat.Note{Room: room, What: exportformat.RowMessage, Reason: whyNoReads, Count: 1})
 	}

@@ -52,7 +52,7 @@ func (p *pass) takeNativeRoom(ctx context.Context, line uint32, v *exportformat.
 		command, isNative = p.withoutLeavers(s, &room, v), true
 	case exists && p.removed.filled[v.ID] == room.ID:
 		return true, p.fault(line, p.checkReaders(s, &room, v))
-	case exists, p.t.Log == nil || !s.Uses(event.Format06):
+	case exists, p.t.Log == nil:
 	case isWholeDirectMessage(v):
 		command = p.conversationFor(s, v)
 	default:
@@ -82,7 +82,7 @@ func isWholeDirectMessage(v *exportformat.Room) bool {
 func (p *pass) archiveIfDeserted(s *chat.State, v *exportformat.Room) {
 	isDirect := strings.HasPrefix(v.Name, holds.DirectPrefix) && v.Privacy == event.PrivacySecret
 	room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID))
-	if !isDirect || !s.Uses(event.Format05) || exists && (room.Info.ReadOnly || !p.overwrites()) {
+	if !isDirect || exists && (room.Info.ReadOnly || !p.overwrites()) {
 		return
 	}
 	category := exportformat.Mapped(p.ids.Categories, v.Category)

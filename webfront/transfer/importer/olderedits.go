@@ -15,22 +15,14 @@ import (
 )
 
 // A room shows the version of a message that it got last. So a version that is older than the pool's is imported as a
-// hidden message of its own: auditors see it, and it replaces nothing. From format 0.6 on it names its message, and is
-// removed with it. If an administrator has erased the message, its older versions are left out, because they repeat the
-// erased texts.
+// hidden message of its own: auditors see it, and it replaces nothing. It names its message, and is removed with it.
+// If an administrator has erased the message, its older versions are left out, because they repeat the erased texts.
 
 const (
+	whyOlderVersion  = "the pool has a later version, so this one becomes a separate message that only auditors see"
 	whyOlderOfErased = "it is an older version of a message that an administrator has removed or replaced"
 	whyEditOfErased  = "it edits a message that an administrator has removed or replaced, and may BRING BACK its text"
 )
-
-func whyOlderVersion(s *chat.State) string {
-	const why = "the pool has a later version, so this one becomes a separate message that only auditors see"
-	if s.Uses(event.Format06) {
-		return why
-	}
-	return why + "; removing the later version does not erase it"
-}
 
 // fileVersion identifies a row of the file.
 type fileVersion struct {

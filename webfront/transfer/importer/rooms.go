@@ -70,9 +70,6 @@ func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) 
 		}
 		p.archiveIfDeserted(p.now(), v)
 	}
-	if p.guest != "" && v.ReadOnly && !p.now().Uses(event.Format05) {
-		v.ReadOnly, v.Type = false, event.RoomAuditorium // what such a pool's own converter makes of an archived room
-	}
 	c := p.room(p.now(), v)
 	id := exportformat.Mapped(p.ids.Rooms, v.ID)
 	defer p.noteWalledRoom(id)

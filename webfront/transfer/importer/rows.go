@@ -213,7 +213,7 @@ func (p *pass) notice(s *chat.State, v *exportformat.Notice) (chat.Command, erro
 	if _, exists := s.MonitoringNotice(); exists && !p.overwrites() {
 		return nil, nil
 	}
-	return &chatcmd.SetMonitoringNotice{Text: v.Text}, s.CheckFormat(&event.MonitoringNoticeSet{})
+	return &chatcmd.SetMonitoringNotice{Text: v.Text}, nil
 }
 
 func (p *pass) addIn(s *chat.State, v *exportformat.AddIn) chat.Command {
@@ -267,15 +267,13 @@ func (g *grants) add(ctx context.Context, p *pass, line uint32, v *exportformat.
 }
 
 func checkGrantee(s *chat.State, grantee event.Principal) error {
-	switch isUser := !directory.IsCollective(grantee); {
-	case isUser && !s.Directory().Exists(grantee):
-		return chat.Refuse(chat.CodeNotFound, "there is no user %s", grantee).About(grantee)
-	case isUser:
+	switch {
+	case s.Directory().Exists(grantee), grantee == chat.AllGuests: // the grant creates that group
 		return nil
-	case !s.Directory().Exists(grantee) && grantee != chat.AllGuests: // the grant creates that group
+	case directory.IsCollective(grantee):
 		return chat.Refuse(chat.CodeNotFound, "there is no group or unit %s", grantee).About(grantee)
 	}
-	return s.CheckFormat(&event.PolicyGranted{GroupsAndUnits: []event.Principal{grantee}})
+	return chat.Refuse(chat.CodeNotFound, "there is no user %s", grantee).About(grantee)
 }
 
 func (g *grants) flush(ctx context.Context, p *pass) error {

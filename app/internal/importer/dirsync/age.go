@@ -62,9 +62,6 @@ const longestTicketLife = 7 * 24 * time.Hour
 // notePasswordChanges records the changes of passwords that a Kerberos ticket can have outlasted. It comes after stamp,
 // because they only take access away: that needs no confirmation even if the entry is older.
 func (c *comparison) notePasswordChanges() {
-	if !c.before.Uses(event.Format05) {
-		return
-	}
 	for _, it := range c.accounts {
 		if it.entry == nil {
 			continue

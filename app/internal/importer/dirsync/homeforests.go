@@ -1,13 +1,8 @@
 package dirsync
 
-import "parley/log/event"
-
 // noteHomeForests records that users were seen in their own forest, and when they were disabled there. It comes after
 // stamp, because that is no change of their entry in this directory.
 func (c *comparison) noteHomeForests() {
-	if !c.before.Uses(event.Format05) {
-		return
-	}
 	for _, account := range c.accounts {
 		if account.entry == nil {
 			continue

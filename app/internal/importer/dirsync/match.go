@@ -76,9 +76,7 @@ func (c *comparison) take(it *item, o *dirimport.Object) {
 		f.Origin.Off, f.Origin.SID, f.Origin.AddressFrom = o.Off, o.SID, it.old.Origin.AddressFrom
 		f.Origin.PasswordChanged = it.old.Origin.PasswordChanged
 		f.Origin.HomeChanged = it.old.Origin.HomeChanged
-		if c.before.Uses(event.Format05) {
-			f.Title = o.Title
-		}
+		f.Title = o.Title
 		c.keepOutIfUnsure(it)
 	}
 }
