@@ -33,14 +33,9 @@ func (a *API) adminRoutes() []core.Route {
 func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	c := core.CallerOf(r)
 	out := adminapi.Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
-	if a.allNodesRun06() { // else the console leaves out the parameters download and cover, which older nodes refuse
-		w.Header().Set("Parley-Follows-Downloads", "true")
-	}
-	if a.Pool.State().Uses(event.Format06) { // else the console does not preset what the pool would refuse
-		w.Header().Set("Parley-Format-06", "true")
-	}
-	if a.Pool.State().Uses(event.Format07) {
-		w.Header().Set("Parley-Format-07", "true")
+	// A browser tab with the console of release 0.7 hides features unless it gets these.
+	for _, header := range []string{"Parley-Follows-Downloads", "Parley-Format-06", "Parley-Format-07"} {
+		w.Header().Set(header, "true")
 	}
 	for _, x := range roles.Actions() {
 		if c.Roles.May(x) {
@@ -48,14 +43,6 @@ func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return answer.JSON(w, http.StatusOK, out)
-}
-
-func (a *API) allNodesRun06() bool {
-	s := a.Pool.State()
-	return s.Uses(event.Format06) || !slices.ContainsFunc(a.Pool.Members(), func(member adminapi.Member) bool {
-		node, started := s.Node(member.ID)
-		return !started || !event.Knows(node.Version, event.Format06)
-	})
 }
 
 func names(s roles.Set) []string { return append([]string{}, s.Names()...) }
@@ -167,12 +154,8 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
 	}
-	warnOfAccount(w, r.PathValue("admin"), p)
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)
-	}
-	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
-		return err
 	}
 	return a.core.Submit(w, r, o, cmd, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.showAdmin(a.Pool.State(), p))
@@ -204,7 +187,7 @@ func changeRoles(c core.Caller, p event.Principal, old []string, change *objects
 
 func (a *API) tokenRoutes() []core.Route {
 	rs := resource[registry.Token, adminapi.Token, adminapi.TokenChange, *adminapi.TokenChange]{
-		Resource: a.tokens(), a: a, complete: a.completeTokenRoles}
+		Resource: a.tokens(), a: a}
 	return append(rs.routes(), a.ownTokenRoutes()...)
 }
 
@@ -262,6 +245,11 @@ func (a *API) issue(s *chat.State, c *adminapi.TokenChange) (chat.Command, error
 	if err != nil {
 		return nil, objects.InField("admin", err)
 	}
+	if len(c.Roles) == 0 {
+		if err := a.refuseAmbiguousOwner(s, *c.Admin, p); err != nil {
+			return nil, err
+		}
+	}
 	cmd := &chat.IssueToken{Admin: p}
 	if cmd.SHA256, err = hex.DecodeString(*c.SHA256); err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "sha256 is not the SHA-256 of a token in hex (64 digits)").
@@ -278,9 +266,6 @@ func (a *API) issue(s *chat.State, c *adminapi.TokenChange) (chat.Command, error
 			return nil, chat.Refuse(chat.CodeInvalid, "%v", err).About(p).InField("roles")
 		}
 	}
-	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
-		return nil, err
-	}
 	if slices.Contains(a.core.Configured(), p) && s.AdminRoles(p) == 0 {
 		// The role of a configured credential is not in the pool. Any role in the pool would replace it.
 		if cmd.Roles != 0 && !cmd.Roles.Has(roles.Administrator) {
@@ -291,4 +276,16 @@ func (a *API) issue(s *chat.State, c *adminapi.TokenChange) (chat.Command, error
 		cmd.Roles |= core.Administrator
 	}
 	return cmd, nil
+}
+
+// refuseAmbiguousOwner refuses a bare NAME as the owner of a token if only the chat account NAME has roles. The token
+// would be for admin:NAME, and would not have the account's roles.
+func (a *API) refuseAmbiguousOwner(s *chat.State, name string, owner event.Principal) error {
+	account, err := a.adminOrAccount(s, name)
+	if err != nil || account == owner || s.AdminRoles(account) == 0 {
+		return err
+	}
+	const text = "%q is ambiguous, because that chat account has roles. For a script, run `parley admin set %s " +
+		"--roles-add ROLE` and `parley admin token new %[2]s`. For a token of the account, write %s"
+	return chat.Refuse(chat.CodeInvalid, text, name, owner, account.Address())
 }

@@ -62,7 +62,7 @@ func (a *API) backup(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	scope := event.Everything()
-	scope.Files = files != nil || a.Pool.State().Uses(event.Format07) // the log then has the texts of files
+	scope.Files = true // even without the shared files, because the log has their texts
 	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}

@@ -194,9 +194,6 @@ func (t pendingToken) secret(server string, offset event.Offset) adminapi.BotSec
 func (a *API) issueBotToken(
 	w http.ResponseWriter, r *http.Request, asked chat.Origin, token pendingToken, command chat.Command,
 ) error {
-	if err := a.Pool.State().CheckFormat(&event.BotTokenIssued{}); err != nil { // the leader may not know the command
-		return err
-	}
 	if a.PageURL == nil {
 		return chat.Refuse(chat.CodeUnsupported, "this node serves no bot API")
 	}

@@ -16,11 +16,7 @@ type acceptedGroups struct {
 }
 
 func (a *API) acceptGroups(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *struct{}) error {
-	s := a.Pool.State()
-	if err := s.CheckFormat(&event.GroupsAccepted{}); err != nil {
-		return err
-	}
-	user, err := account(s, r)
+	user, err := account(a.Pool.State(), r)
 	if err != nil {
 		return err
 	}

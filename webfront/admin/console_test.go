@@ -3,6 +3,7 @@ package admin_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -196,5 +197,25 @@ func TestUpkeep(t *testing.T) {
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"drill-0a1b2c-category"}`)
 	if got := want[adminapi.Upkeep](f, 200, "GET", "/upkeep", ""); got != (adminapi.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(), DrillBy: "admin:boss"}) {
 		t.Errorf("%+v", got)
+	}
+}
+
+// A tab with the console of release 0.7 counts the messages of a legal hold without the parameter all_texts.
+func TestConsoleGetsOtherTextsOnlyOnRequest(t *testing.T) {
+	var f *fixture
+	f = newFixture(t, func(o *core.Options) {
+		o.Visitor = func(*http.Request) (event.Principal, *chat.State, bool) {
+			return event.UserPrincipal("alice@contoso.test"), f.pool.State(), true
+		}
+	})
+	f.town()
+	f.write(f.openRoom("Zebra hall"), "bob", "a zebra")
+	want[any](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
+	console := []string{"Authorization", "", "Parley-User", "alice@contoso.test"}
+	for query, total := range map[string]string{"": "1", "&all_texts=true": "2"} {
+		w := f.do("GET", "/messages/page?result_size=0&filter=zebra"+query, "", console...)
+		if got := w.Header().Get(core.TotalHeader); got != total {
+			t.Errorf("%q: the total is %q, want %s: %s", query, got, total, w.Body)
+		}
 	}
 }

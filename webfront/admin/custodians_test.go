@@ -9,7 +9,6 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -166,21 +165,13 @@ func TestHoldWithConversations(t *testing.T) {
 
 // The state has no parties of conversations from before format 0.4, and the log has those who left before it.
 func TestHoldWithConversationsFromBeforeTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
-	members := []event.NodeID{"n1"}
-	f.pool.Must(t, node, &chat.RaiseFormat{Members: members})
+	f := fixtureOf(t, admintest.NewIn(t, "", event.Format03))
 	f.town()
 	f.desks()
 	toAlice, toCarol := f.direct("bob", "alice", "one"), f.direct("bob", "carol", "two")
 	want[any](f, 200, "DELETE", "/users/carol", "")
-	for _, body := range []string{`{"user_uri":["group:Desk"]}`, `{"user_uri":["alice"],"with_conversations":true}`} {
-		if w := f.do("PUT", "/holds/H", body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
-			t.Errorf("%s before the upgrade: %d %s", body, w.Code, w.Body)
-		}
-	}
 	f.pool.Advance(time.Second)
-	f.pool.Must(t, node, &chat.FinishUpgrade{Members: members, Format: chat.NewestFormat()})
+	f.pool.RaiseFormat(t, event.NewestFormat)
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["carol"],"with_conversations":true}`)
 	f.expectHeld(true, toCarol, "bob")
 	f.expectHeld(false, toAlice, "bob")
@@ -310,27 +301,24 @@ func TestSearchFindsTextsOfRooms(t *testing.T) {
 	change(`{"description":"a zebra"}`)
 	catchUp()
 	all := "[room name] Zebra hall; zebra one; [room topic] buy zebra; zebra two; [room description] a zebra"
-	f.same("find", f.pages("filter=zebra&all_texts=true"), all)
-	f.same("by author", f.pages("filter=zebra&all_texts=true&user_uri=bob"), "zebra one; zebra two")
-	found := func(m adminapi.FoundMessage) string { return m.Text }
-	f.same("search", joined(streamed[adminapi.FoundMessage](f, "/messages?filter=zebra&all_texts=true"), found), all)
-
-	f.same("for old programs", f.pages("filter=zebra"), "zebra one; zebra two")
-	for _, path := range []string{"/messages/page?filter=zebra", "/messages?filter=zebra"} {
-		if got := f.warnings("GET", path, ""); !strings.Contains(got, "(3)") {
-			t.Errorf("%s does not count what it leaves out: %q", path, got)
-		}
+	f.same("find", f.pages("filter=zebra"), all)
+	f.same("as the manual of 0.7 asks", f.pages("filter=zebra&all_texts=true"), all)
+	f.same("by author", f.pages("filter=zebra&user_uri=bob"), "zebra one; zebra two")
+	f.same("find only messages", f.pages("filter=zebra&all_texts=false"), "zebra one; zebra two")
+	search := func(query string) string {
+		found := streamed[adminapi.FoundMessage](f, "/messages?filter=zebra"+query)
+		return joined(found, func(m adminapi.FoundMessage) string { return m.Text })
 	}
+	f.same("search", search(""), all)
+	f.same("search only messages", search("&all_texts=false"), "zebra one; zebra two")
 
 	conversation := func(query string) []desk.Said {
 		return want[[]desk.Said](f, 200, "GET", "/rooms/Hall/conversation?"+query, "")
 	}
 	said := func(m desk.Said) string { return m.Text }
 	second := "[room topic] buy zebra; [room name] Hall [room topic cleared]; zebra two; [room description] a zebra"
-	f.same("conversation", joined(conversation("all_texts=true"), said), "zebra one; "+second)
-	f.same("first page", joined(conversation("all_texts=true&before=2"), said), "zebra one")
-	f.same("second page", joined(conversation("all_texts=true&after=1"), said), second)
-	if old := conversation(""); len(old) != 2 || len(old[1].ChangesBefore) != 2 || len(old[1].ChangesAfter) != 1 {
-		t.Errorf("for old programs: %+v", old)
-	}
+	f.same("conversation", joined(conversation(""), said), "zebra one; "+second)
+	f.same("first page", joined(conversation("before=2"), said), "zebra one")
+	f.same("second page", joined(conversation("after=1"), said), second)
+	f.same("only messages", joined(conversation("all_texts=false"), said), "zebra one; zebra two")
 }

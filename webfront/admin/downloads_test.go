@@ -23,13 +23,11 @@ func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
 	}
 }
 
-func TestConsoleFollowsDownloadsOnceAllNodesCan(t *testing.T) {
-	u := newUpgrading(t)
-	for _, version := range []string{"0.5.0", "0.6.0", "0.5.0"} {
-		u.startN2(version)
-		got := u.do("GET", "/self", "").Header().Get("Parley-Follows-Downloads")
-		if (got != "") != (version == "0.6.0") {
-			t.Errorf("n2 runs %s, and the header is %q", version, got)
+func TestConsoleOfThePreviousReleaseIsOfferedAllFeatures(t *testing.T) {
+	headers := newFixture(t).do("GET", "/self", "").Header()
+	for _, name := range []string{"Parley-Follows-Downloads", "Parley-Format-06", "Parley-Format-07"} {
+		if headers.Get(name) == "" {
+			t.Errorf("the header %s is missing", name)
 		}
 	}
 }

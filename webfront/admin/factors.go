@@ -57,9 +57,6 @@ func (a *API) requireFactor(w http.ResponseWriter, r *http.Request) error {
 		core.AddWarnings(w, a.roleLockoutWarnings(s))
 		return a.submitFactorRule(w, r, &chat.SetFactorRule{Required: true})
 	}
-	if err := s.CheckFormat(&event.FactorRuleSet{Everybody: true}); err != nil {
-		return err
-	}
 	core.AddWarnings(w, a.everybodyLockoutWarnings(s))
 	return a.submitFactorRule(w, r, &chatcmd.SetFactorScope{Everybody: true})
 }
@@ -67,9 +64,6 @@ func (a *API) requireFactor(w http.ResponseWriter, r *http.Request) error {
 func (a *API) relaxFactorRule(w http.ResponseWriter, r *http.Request) error {
 	if !hasSwitch(r, "keep_roles") {
 		return a.submitFactorRule(w, r, &chat.SetFactorRule{})
-	}
-	if err := a.Pool.State().CheckFormat(&event.FactorRuleSet{Everybody: true}); err != nil {
-		return err
 	}
 	return a.submitFactorRule(w, r, &chatcmd.SetFactorScope{})
 }
@@ -93,9 +87,6 @@ func (a *API) enrolmentLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	if a.PageURL == nil || a.Vault == nil {
 		return chat.Refuse(chat.CodeUnsupported, "cannot make a link: this node has no web client or no signing_key")
-	}
-	if err := s.CheckFormat(&event.EnrolmentLinkIssued{}); err != nil {
-		return err
 	}
 	ticket, expires := tickets.New(user), a.Now()+event.Time(tickets.LinkLife)
 	linkAt := func(at event.Offset) string {

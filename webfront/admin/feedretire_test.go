@@ -3,13 +3,11 @@ package admin_test
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/storage/locked"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -33,17 +31,6 @@ func withDelivery(t *testing.T, p *admintest.Pool, mayRetire func() error) (f *f
 	p.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: 1, Last: 2}})
 	p.Advance(time.Minute)
 	return f, fmt.Sprintf(`{"until":%q}`, (p.State().At() + event.Time(time.Second)).String())
-}
-
-func TestRetirementWaitsForTheUpgrade(t *testing.T) {
-	p := admintest.NewIn(t, "", oldlog.Format02)
-	p.RaiseFormat(t, event.Format05)
-	f, body := withDelivery(t, p, nil)
-	if w := f.do("POST", retirePath, body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
-		t.Errorf("%d %s", w.Code, w.Body)
-	}
-	p.RaiseFormat(t, event.Format06)
-	want[adminapi.FeedRetirement](f, 200, "POST", retirePath, body)
 }
 
 func TestRetirementAsksTheNode(t *testing.T) {

@@ -34,9 +34,8 @@ func (a *API) showFileReading(ctx context.Context, w http.ResponseWriter) (err e
 			return err
 		}
 	}
-	s := a.Pool.State()
 	return answer.JSON(w, http.StatusOK, adminapi.FileReading{
-		On: s.ReadsFiles(), WaitsForUpgrade: !s.Uses(event.Format07),
+		On:   a.Pool.State().ReadsFiles(),
 		Read: counts[event.FileComplete], PartlyRead: counts[event.FilePartial], Scan: counts[event.FileScan],
 		Password: counts[event.FilePassword], OtherType: counts[event.FileOtherType], Failed: counts[event.FileFailed],
 		Waiting: counts[event.FileWaiting],
@@ -46,9 +45,6 @@ func (a *API) showFileReading(ctx context.Context, w http.ResponseWriter) (err e
 func (a *API) setFileReading(w http.ResponseWriter, r *http.Request) error {
 	o, err := a.core.Origin(r, nil)
 	if err != nil {
-		return err
-	}
-	if err := a.Pool.State().CheckFormat(&event.FileReadingSet{}); err != nil { // an older leader lacks the command
 		return err
 	}
 	command := &chatcmd.SetFileReading{Off: r.Method == http.MethodDelete}

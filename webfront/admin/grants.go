@@ -7,7 +7,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
@@ -44,9 +43,6 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *ad
 		return objects.InField("units", err)
 	}
 	cmd.GroupsAndUnits = slices.Concat(groups, units)
-	if err := s.CheckFormat(&event.PolicyGranted{GroupsAndUnits: cmd.GroupsAndUnits}); err != nil {
-		return err
-	}
 	return a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK,
 			adminapi.Granted{Users: cmd.Users, Groups: groups, Units: units, Policy: cmd.Scope, Offset: out.Offset})

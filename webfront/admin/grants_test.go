@@ -2,20 +2,16 @@ package admin_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 func TestGrantsToGroupsAndUnits(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	f.pool.RaiseFormat(t, event.Format06)
+	f := newFixture(t)
 	want[objects.Unit](f, 201, "POST", "/units", `{"name":"Paris"}`)
 	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe","unit":"OU=Paris"}`)
 	want[objects.Group](f, 201, "POST", "/groups", `{"name":"Desk","members":{"add":["zoe"]}}`)
@@ -33,13 +29,8 @@ func TestGrantsToGroupsAndUnits(t *testing.T) {
 		}
 	}
 
-	const toStaff = `{"groups":["Staff"],"policy":"on"}`
-	if p := f.do("POST", "/policies/grant", toStaff); !strings.Contains(p.Body.String(), "pool upgrade finish") {
-		t.Errorf("a pool of format 0.6 answers %s", p.Body)
-	}
 	wantPolicy("", "no policy applies, so the account decides")
-	f.pool.RaiseFormat(t, event.Format07)
-	grant(toStaff)
+	grant(`{"groups":["Staff"],"policy":"on"}`)
 	wantPolicy("user:on", "it allows chat, and is granted to the group Staff")
 	const why = `The policy "on" allows chat, through the group Desk, which is in the group Staff.`
 	conditions := want[[]adminapi.Condition](f, 200, "GET", "/rooms/Hall/why?user=zoe", "")

@@ -8,11 +8,9 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/admin/admintest"
 )
 
 // deskWithCarol makes the closed room Desk, in which alice writes three messages. Carol is a member only for the
@@ -68,18 +66,13 @@ func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	}
 }
 
-func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
+func TestHoldWithRoomsNeedsCustodians(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"with_rooms":true}`)
 	warning := f.do("PUT", "/holds/h?what_if=true", `{"user_uri":["typo"]}`).Header().Get(adminapi.WarningHeader)
 	if !strings.Contains(warning, "check the spelling") {
 		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)
-	}
-	old := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	old.town()
-	if w := old.do("PUT", "/holds/h", `{"user_uri":["carol"],"with_rooms":true}`); w.Code < 400 {
-		t.Errorf("before the upgrade is finished: %d %s", w.Code, w.Body)
 	}
 }
 

@@ -72,9 +72,8 @@ func TestImportedDirectMessagesAreConversations(t *testing.T) {
 
 // A hold that was set before the import, or by an earlier release, gets the conversations that the state lacks.
 func TestExistingHoldGetsImportedDirectMessages(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
-	f.pool.RaiseFormat(t, event.Format04)
+	f := fixtureOf(t, admintest.NewIn(t, "", event.Format04))
+	node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
 	f.town()
 	f.desks()
 	completer := recipients.HoldCompleter{Finder: recipients.Finder{Log: f.pool.Log}}
@@ -101,7 +100,7 @@ func TestExistingHoldGetsImportedDirectMessages(t *testing.T) {
 	complete(0)
 	f.expectHeld(true, hers, "bob")
 
-	f.pool.Must(t, node, &chat.FinishUpgrade{Members: members, Format: chat.NewestFormat()})
+	f.pool.RaiseFormat(t, event.NewestFormat)
 	want[any](f, 200, "PATCH", "/groups/Desk", `{"members":{"add":["dave","carol"]}}`)
 	f.expectHeld(true, unchanged, "bob")
 	f.expectHeld(false, renamed, "bob")

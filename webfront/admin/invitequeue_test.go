@@ -11,7 +11,6 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/base/mailerr"
 	"parley/internal/testutil/auditlog"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/webfront/admin/admintest"
 )
@@ -38,25 +37,30 @@ func refusing(to string) error {
 
 func TestInviteReportsEachMail(t *testing.T) {
 	t.Parallel()
-	before07 := admintest.NewIn(t, "", oldlog.Format02)
-	before07.RaiseFormat(t, event.Format06)
-	for pool, listed := range map[*admintest.Pool]string{
-		admintest.New(t, ""): "ann sent|full queued|gone failed the mail was refused: 550 no such user",
-		before07:             "",
-	} {
-		f := inviterOf(t, pool, nil)
-		f.answer = refusing
-		got := f.invite("", "Email,Enabled\nann@contoso.test,\ngone@contoso.test,\n"+
-			"full@contoso.test,\nleo@contoso.test,no")
-		if statusesOf(got) != "ann new|gone failed|full queued|leo skipped" || f.accounts() != 3 {
-			t.Errorf("%s, with %d accounts", statusesOf(got), f.accounts())
-		}
-		if !strings.Contains(got.People[1].Detail, "550") || !f.hasWorkingLink("ann") || f.listed("") != listed {
-			t.Errorf("%+v; listed: %s", got.People, f.listed(""))
-		}
-		if mayBeLost := strings.Contains(fmt.Sprint(got.Warnings), "is lost"); mayBeLost != (pool == before07) {
-			t.Errorf("warnings: %q", got.Warnings)
-		}
+	f := inviterOf(t, admintest.New(t, ""), nil)
+	f.answer = refusing
+	got := f.invite("", "Email,Enabled\nann@contoso.test,\ngone@contoso.test,\nfull@contoso.test,\nleo@contoso.test,no")
+	if statusesOf(got) != "ann new|gone failed|full queued|leo skipped" || f.accounts() != 3 {
+		t.Errorf("%s, with %d accounts", statusesOf(got), f.accounts())
+	}
+	const listed = "ann sent|full queued|gone failed the mail was refused: 550 no such user"
+	if !strings.Contains(got.People[1].Detail, "550") || !f.hasWorkingLink("ann") || f.listed("") != listed {
+		t.Errorf("%+v; listed: %s", got.People, f.listed(""))
+	}
+	if strings.Contains(fmt.Sprint(got.Warnings), "is lost") {
+		t.Errorf("warnings: %q", got.Warnings)
+	}
+}
+
+func TestInvitationOfAnAccountWithARoleWaitsOnlyInMemory(t *testing.T) {
+	t.Parallel()
+	f := inviterOf(t, admintest.New(t, ""), nil)
+	f.answer = refusing
+	want[any](f.fixture, 201, "POST", "/users", `{"user":"full"}`)
+	want[any](f.fixture, 200, "PATCH", "/admins/full@contoso.test", giveAuditor)
+	got := f.invite("", "Email\nfull@contoso.test")
+	if statusesOf(got) != "full queued" || f.listed("") != "" || !strings.Contains(fmt.Sprint(got.Warnings), "is lost") {
+		t.Errorf("%s; listed: %s; warnings: %q", statusesOf(got), f.listed(""), got.Warnings)
 	}
 }
 

@@ -165,10 +165,6 @@ func revocationWarnings(s *chat.State) (warnings []string) {
 		warnings = append(warnings, "replace the "+group.Kind+" ("+strconv.Itoa(group.Count)+"), "+
 			"which the revoked key can decrypt: "+group.Remedy)
 	}
-	if !s.Uses(event.Format05) {
-		return append(warnings, "Web Push and nodes of earlier releases use the revoked key until `parley pool "+
-			"upgrade finish`")
-	}
 	return append(warnings, "subscriptions to Web Push end; each browser subscribes again at its next visit")
 }
 

@@ -10,10 +10,8 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
 
@@ -108,19 +106,6 @@ func TestBadTermsAndMarksAreRefused(t *testing.T) {
 	w := f.do("POST", "/holds/H/marks", `{"room":"Hall","message_ids":[1,3],"mark":"produce"}`)
 	if got := w.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "does not cover: 1, such as message 3") {
 		t.Errorf("a mark outside the hold gets the warning %q", got)
-	}
-}
-
-func TestTermsAndMarksWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
-	f.pool.Must(t, node, &chat.RaiseFormat{Members: members})
-	want[objects.Hold](f, 200, "PUT", "/holds/H", `{}`)
-	for _, request := range [][3]string{{"PUT", "/holds/H/terms", `{"terms":"a"}`}, {"POST", "/holds/H/marks", `{}`}} {
-		if w := f.do(request[0], request[1], request[2]); !strings.Contains(w.Body.String(), "pool upgrade finish") {
-			t.Errorf("%q before the upgrade: %d %s", request, w.Code, w.Body)
-		}
 	}
 }
 

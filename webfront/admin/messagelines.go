@@ -73,7 +73,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	}
 	if l.search {
 		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
-		if err := core.ReadOperators(w, r, l.state, &l.anybody.Query); err != nil {
+		if err := core.ReadOperators(w, r, &l.anybody.Query); err != nil {
 			return err
 		}
 	} else {
@@ -88,7 +88,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 
 	scope := core.FilterScope(l.state, l.own.Query, "")
 	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.byOthers.Rooms()
-	scope.Details = l.search // it shows, or at least counts, the names and topics that match
+	scope.Details = l.search && core.WantsAllTexts(r) // it shows the names and topics that match
 	var leftOut adminapi.ReceivedLeftOut
 	d := a.core.Desk()
 	if l.search {
@@ -133,9 +133,12 @@ func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disc
 func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) ([]desk.OtherText, error) {
 	d := a.core.Desk()
 	d.State = l.state
-	texts, err := a.core.OtherTexts(r.Context(), d, l.roomIDs())
-	if err != nil {
-		return nil, err
+	var texts []desk.OtherText
+	if core.WantsAllTexts(r) {
+		var err error
+		if texts, err = a.core.OtherTexts(r.Context(), d, l.roomIDs()); err != nil {
+			return nil, err
+		}
 	}
 	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles}
 	asked.Text = r.URL.Query().Get(core.SearchWords.Name)
@@ -172,10 +175,6 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) e
 		if others, err = a.matchingTexts(w, r, l); err != nil {
 			return err
 		}
-	}
-	if r.URL.Query().Get(core.AllTexts.Name) != "true" {
-		core.WarnOfOtherTexts(w, len(others))
-		others = nil
 	}
 	out := &recordedLines{core: a.core, request: r, files: l.own.InFiles, stream: answer.NewStream(w)}
 	sent := 0

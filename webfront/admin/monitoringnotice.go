@@ -95,10 +95,6 @@ func (a *API) removeMonitoringNotice(w http.ResponseWriter, r *http.Request) err
 }
 
 func (a *API) submitMonitoringNotice(w http.ResponseWriter, r *http.Request, o chat.Origin, text string) error {
-	// An older leader lacks the command.
-	if err := a.Pool.State().CheckFormat(&event.MonitoringNoticeSet{}); err != nil {
-		return err
-	}
 	return a.core.Submit(w, r, o, &chatcmd.SetMonitoringNotice{Text: text}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.monitoringNotice())
 	})

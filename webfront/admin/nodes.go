@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -107,10 +106,6 @@ func (n *Nodes) Guesses(ctx context.Context, m adminapi.Member) (all []passwords
 func (n *Nodes) Attempts(ctx context.Context, m adminapi.Member, user event.UserID) (lockout.History, error) {
 	var history lockout.History
 	err := n.ask(ctx, m, "/node/attempts", url.Values{"id": {string(user)}}, &history)
-	var refused *statusError
-	if errors.As(err, &refused) && refused.code == http.StatusNotFound {
-		return lockout.History{}, nil // a node of release 0.3 does not have the route
-	}
 	return history, err
 }
 

@@ -148,15 +148,15 @@ func TestOfficerSeesEveryRequestAndDeclinesAnErasure(t *testing.T) {
 	f.must("DELETE", fmt.Sprint("/approvals/", erasure.Approval), "", cora...)
 }
 
-// Scripts find the columns of release 0.4 by name or by position.
-func TestReleasedCSVFilesKeepTheirColumns(t *testing.T) {
+// Scripts find the columns by name or by position.
+func TestColumnsOfCSVFiles(t *testing.T) {
 	s := newSupervised(t)
-	for path, released := range map[string]string{
-		"/rooms/Lobby/readers":  "Name,Address,How,Certain,First (UTC),Last (UTC),Times,Versions,Purpose",
-		"/rooms/Lobby/insiders": "Name,Address,What,From (UTC),To (UTC),Why,Times,Certain",
-		"/activity":             "Time (UTC),Name,Address,What,More of the kind,Room,Why,Event",
+	for path, header := range map[string]string{
+		"/rooms/Lobby/readers":  "Name,Address,How,Certain,First (UTC),Last (UTC),Times,Versions,Purpose,Via",
+		"/rooms/Lobby/insiders": "Name,Address,What,From (UTC),To (UTC),Why,Times,Certain,Via",
+		"/activity":             "Time (UTC),Name,Address,What,More of the kind,Room,Why,Event,Via",
 	} {
-		for query, header := range map[string]string{"?csv=true": released, "?csv=true&via=true": released + ",Via"} {
+		for _, query := range []string{"?csv=true", "?csv=true&via=true"} {
 			file := s.do("GET", path+query, "").Body.String()
 			if got, _, _ := strings.Cut(file, "\n"); strings.Trim(got, "\ufeff\r") != header {
 				t.Errorf("%s%s has the header %q, want %q", path, query, got, header)

@@ -188,10 +188,6 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 		if hasPreview(r) && r.Status != http.StatusOK { // a client in C# fails unless both statuses have one type
 			responses["200"] = map[string]any{"description": "with what_if", "content": done["content"]}
 		}
-		if r.Only != "" {
-			text := "only from nodes before version 0.4: ask " + r.Only + " at Location"
-			responses["307"] = map[string]any{"description": text}
-		}
 		op["responses"] = responses
 		if paths[r.Path] == nil {
 			paths[r.Path] = map[string]any{}
@@ -201,7 +197,6 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 	s.Of(reflect.TypeFor[adminapi.WhatIf]()) // only the description refers to it
 	maps.Copy(paths, bots.Paths)
 	maps.Copy(s.All, bots.Schemas)
-	putReleasedParametersFirst(paths)
 	return map[string]any{
 		"openapi":  "3.1.0",
 		"info":     map[string]any{"title": "parley admin API", "version": "1", "description": description},

@@ -9,10 +9,8 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
 
@@ -147,20 +145,9 @@ func TestRecordsOfSearchesAgreeWithTheirHits(t *testing.T) {
 	p.erased(gone...)
 }
 
-func TestOperatorsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
+func TestSearchSeesThroughInvisibleCharacters(t *testing.T) {
+	f := newFixture(t)
 	f.town()
-	p := f.place("Desk", true)
-	p.say("alice", "the mer\u200bger")
+	f.place("Desk", true).say("alice", "the mer\u200bger")
 	f.finds(filter("merger"), "the mer\u200bger")
-	p.say("alice", "tea or merger")
-	f.finds(filter("merger OR tea"), "tea or merger")
-	if got := f.warningsOf("/messages" + filter("merger OR tea")); !strings.Contains(got, "upgrade finish") {
-		t.Errorf("the search warns %q", got)
-	}
-	query := event.Query{Text: "a OR b", Match: event.MatchBoolean}
-	search := &chat.SearchMessages{Rooms: []event.RoomID{p.id}, Query: query}
-	if _, err := f.pool.Submit(t.Context(), chat.Request{Origin: userOrigin("bob"), Command: search}); err == nil {
-		t.Error("an older format has recorded a search with operators")
-	}
 }

@@ -43,15 +43,7 @@ func (a *API) listOwnTokens(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, own)
 }
 
-// checkOwnTokens refuses their commands during an upgrade, when the leader may not know them.
-func (a *API) checkOwnTokens() error {
-	return a.Pool.State().CheckFormat(&event.TokenIssued{Parent: "any"})
-}
-
 func (a *API) issueOwnToken(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.OwnToken) error {
-	if err := a.checkOwnTokens(); err != nil {
-		return err
-	}
 	sum, err := hex.DecodeString(c.SHA256)
 	if err != nil {
 		return chat.Refuse(chat.CodeInvalid, "sha256 is not the SHA-256 of a token in hex (64 digits)")
@@ -70,9 +62,6 @@ func (a *API) issueOwnToken(w http.ResponseWriter, r *http.Request, o chat.Origi
 }
 
 func (a *API) revokeOwnToken(w http.ResponseWriter, r *http.Request) error {
-	if err := a.checkOwnTokens(); err != nil {
-		return err
-	}
 	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err

@@ -8,10 +8,8 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 func TestPolicyOptionsSurviveOtherAndBadChanges(t *testing.T) {
@@ -97,23 +95,6 @@ func TestWarningsThatFilesAreNotRead(t *testing.T) {
 	}
 }
 
-func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	f.pool.RaiseFormat(t, event.Format05)
-	f.setContentPolicy(`{"action":"flag","terms":["a"],"operators":false,"files":false,"unreadable":"allow"}`)
-	for _, body := range []string{`{"operators":true}`, `{"exact_case":true}`, `{"files":true}`} {
-		if w := f.do("PUT", promises, body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
-			t.Errorf("%s: %d %s", body, w.Code, w.Body)
-		}
-	}
-	toldToConsole := func() string { return f.do("GET", "/self", "").Header().Get("Parley-Format-06") }
-	before := toldToConsole()
-	f.pool.RaiseFormat(t, event.Format06)
-	if after := toldToConsole(); before != "" || after == "" {
-		t.Errorf("the console is told %q, and then %q", before, after)
-	}
-}
-
 func TestTrialReadsImportedMessages(t *testing.T) {
 	p := newPlace(t, true)
 	p.imports(1, 72*time.Hour, "an old bribe")
@@ -122,7 +103,7 @@ func TestTrialReadsImportedMessages(t *testing.T) {
 	since := p.pool.Now() - event.Time(24*time.Hour)
 	got := want[adminapi.ContentPolicyTrial](p.fixture, 200, "PUT", promises+"?what_if=true&since="+since.String(),
 		`{"action":"flag","operators":true,"terms":["bribe OR kickback"]}`)
-	if got.Messages != 2 || got.Matched != 2 || got.ImportedChecked != 1 || got.Imported != 0 {
+	if got.Messages != 2 || got.Matched != 2 || got.ImportedChecked != 1 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -23,7 +23,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
-	"parley/projections/history"
 	"parley/webfront/admin/core"
 )
 
@@ -457,9 +456,6 @@ func (a *API) restartMember(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 	name := r.PathValue("projection")
-	if name == history.OrderName { // a projection of its own in 0.2
-		name = history.Name
-	}
 	find := func() int {
 		return slices.IndexFunc(a.Pool.Projections(), func(p adminapi.ProjectionStatus) bool { return p.Projection == name })
 	}

@@ -142,7 +142,20 @@ func TestRemoteStatus(t *testing.T) {
 }
 
 func TestMembership(t *testing.T) {
-	f := newFixture(t)
+	var relayedTo event.NodeID
+	f := newFixture(t, func(o *core.Options) {
+		o.Relay = func(w http.ResponseWriter, _ *http.Request, to adminapi.Member) {
+			relayedTo = to.ID
+			w.WriteHeader(http.StatusAccepted)
+		}
+	})
+	wantRelayedToN2 := func(method, path string) {
+		t.Helper()
+		relayedTo = ""
+		if w := f.do(method, path, ""); w.Code != http.StatusAccepted || relayedTo != "n2" {
+			t.Errorf("%s %s: status %d, passed on to %q", method, path, w.Code, relayedTo)
+		}
+	}
 	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "127.0.0.1:2"})
 	var done []string
 	f.pool.Change = func(action string, id event.NodeID) error {
@@ -169,11 +182,9 @@ func TestMembership(t *testing.T) {
 	if got := strings.Join(done, ", "); got != "drain n1, resume n1, restart n1, begin restart n1, shed 7 n1" {
 		t.Errorf("done: %s", got)
 	}
-	// Only the node itself can: others redirect the client.
+	// Only the node itself can: others pass the request on.
 	for _, path := range []string{"/members/n2/drain", "/members/n2/restart", "/members/n2/shed"} {
-		if w := f.do("POST", path, ""); w.Code != 307 || w.Header().Get("Location") != "https://127.0.0.1:2"+adminapi.Prefix+path {
-			t.Errorf("%s: %d to %s", path, w.Code, w.Header().Get("Location"))
-		}
+		wantRelayedToN2("POST", path)
 	}
 	f.refused(404, chat.CodeNotFound, "POST", "/members/n9/drain", "")
 	f.refused(404, chat.CodeNotFound, "DELETE", "/members/n9", "")
@@ -183,18 +194,15 @@ func TestMembership(t *testing.T) {
 	f.pool.Nodes[1].State = adminapi.StateStandby
 	f.refused(409, chat.CodeConflict, "POST", "/leader", `{"to":"n2"}`)
 
-	// Only the leader can: other nodes redirect the client.
+	// Only the leader can: other nodes pass the request on.
 	f.pool.Change = func(string, event.NodeID) error { return admin.ErrNotLeader }
 	f.pool.Nodes[0].State, f.pool.Nodes[1].State = adminapi.StateVoter, adminapi.StateLeader
-	w := f.do("DELETE", "/members/n2", "")
-	if l := w.Header().Get("Location"); w.Code != 307 || l != "https://127.0.0.1:2"+adminapi.Prefix+"/members/n2" {
-		t.Errorf("%d to %s", w.Code, l)
-	}
+	wantRelayedToN2("DELETE", "/members/n2")
 	f.pool.Nodes[1].State = adminapi.StateDown
 	f.refused(503, chat.CodeUnavailable, "DELETE", "/members/n2", "")
 }
 
-// A script for release 0.5 may replace a node of a full pool by adding the new node first.
+// A node of a full pool can be replaced by adding the new node first.
 func TestNinthMemberCanBeAddedByAddress(t *testing.T) {
 	f := newFixture(t)
 	f.pool.Change = func(string, event.NodeID) error { return nil }

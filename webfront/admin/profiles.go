@@ -29,9 +29,6 @@ func (a *API) clearProfile(w http.ResponseWriter, r *http.Request) error {
 	if len(people) > 1 {
 		return chat.Refuse(chat.CodeConflict, "several people have had this address; give one of the ids %q", people)
 	}
-	if err := s.CheckFormat(&event.ProfileCleared{}); err != nil {
-		return err
-	}
 	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err

@@ -64,7 +64,7 @@ type removal struct {
 
 func (a *API) newRemoval(s *chat.State, room chat.Room, o chat.Origin) *removal {
 	x := &removal{a: a, s: s, room: room, o: o, template: chat.RemoveMessages{Room: room.ID}, firsts: map[uint64]bool{}, from: math.MaxUint64}
-	if a.Traces != nil && s.Uses(event.Format03) {
+	if a.Traces != nil {
 		x.quotes = x.a.Traces.QuotesBy(s, room.ID, x.hits)
 	}
 	return x
@@ -317,9 +317,9 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if held != nil {
 		return held
 	}
-	x.warn(w, sel)
-	warnOfProtectedSearches(w, x.s, "a legal hold", keptByHold)
-	warnOfProtectedSearches(w, x.s, "a minimum retention", keptByRetention)
+	x.warn(w)
+	warnOfProtectedSearches(w, "a legal hold", keptByHold)
+	warnOfProtectedSearches(w, "a minimum retention", keptByRetention)
 	warnOfErasedWords(w, words)
 	warnOfDoubtfulSearches(w, doubtful)
 	if x.approval != nil {
@@ -382,7 +382,7 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 }
 
 // warn tells what stays, though the administrator may expect it to go.
-func (x *removal) warn(w http.ResponseWriter, sel core.Selection) {
+func (x *removal) warn(w http.ResponseWriter) {
 	if x.s.Began(&x.o) {
 		w.Header().Add(adminapi.WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
 	}
@@ -395,9 +395,6 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection) {
 	warnOfFurtherMessages(w, x.further)
 	if x.replaced > 0 {
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
-	}
-	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
-		w.Header().Add(adminapi.WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}
 }
 
@@ -447,11 +444,10 @@ func (x *removal) pausedLeftovers(ctx context.Context) (map[event.Offset]bool, e
 // leftovers erases the replacement texts, topics and descriptions that belong to nothing any more, except the paused
 // ones.
 func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
-	s := x.a.Pool.State()
-	if x.hide || x.a.Traces == nil || !s.Uses(event.Format03) {
+	if x.hide || x.a.Traces == nil {
 		return
 	}
-	commands, err := x.a.Traces.Leftovers(ctx, s, x.room.ID)
+	commands, err := x.a.Traces.Leftovers(ctx, x.a.Pool.State(), x.room.ID)
 	for _, c := range commands {
 		c.Events = slices.DeleteFunc(c.Events, func(offset event.Offset) bool { return paused[offset] })
 	}

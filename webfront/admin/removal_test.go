@@ -451,19 +451,16 @@ func TestHoldDuringRemoval(t *testing.T) {
 	p.has("secret")
 }
 
-// A pool that writes the format of 0.2 removes messages, and says that the words stay.
-func TestRemovalBefore03(t *testing.T) {
+// The events of release 0.2 have no salt, and its searches have their words in the event itself.
+func TestRemovalOfMessagesOfRelease02(t *testing.T) {
 	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.town()
 	p := f.place("Desk", true)
 	p.correct(p.say("alice", "secret"), "public")
 	p.search("bob", "secret")
-	if warning := p.takes(2, rm, `{"filter":"secret"}`); !strings.Contains(warning, "keep their words") {
-		t.Errorf("warning: %q", warning)
-	}
 	p.say("bob", "rude")
-	p.refuses("POST", "/rooms/Desk"+rm, `{"hide":true}`, "version 0.3")
-	p.refuses("PATCH", "/categories/Of%20Desk", `{"keep_at_least_days":1}`, "version 0.3")
+	f.pool.RaiseFormat(t, event.NewestFormat)
+	p.takes(2, rm, `{"filter":"secret"}`)
 	want[adminapi.Removed](f, 200, "DELETE", "/rooms/Desk", "")
 	p.erased()
 }
@@ -497,34 +494,36 @@ func TestMessageShowsAllTexts(t *testing.T) {
 
 // The words of a search mean what they mean to users. Those of a filter find more.
 func TestSearchedWordsMeanThemselves(t *testing.T) {
-	for _, f := range []*fixture{newFixture(t), fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))} {
-		f.town()
-		p := f.place("Desk", true)
-		for _, text := range []string{"I like C++", "nice code", "c++ next year :-)", "the year after next", "go by e-mail", "good mail", "umount отчёт"} {
-			p.say("alice", text)
+	f := newFixture(t)
+	f.town()
+	p := f.place("Desk", true)
+	for _, text := range []string{
+		"I like C++", "nice code", "c++ next year :-)", "the year after next", "go by e-mail", "good mail",
+		"umount отчёт",
+	} {
+		p.say("alice", text)
+	}
+	for _, c := range []struct{ path, words, more, want string }{
+		{"", "C++", "", "[1 3]"},
+		{"", "C++", "&user_uri=bob", "[]"},
+		{"", "C++", "&case_sensitive=true", "[1]"},
+		{"", "next year", "", "[3 4]"},
+		{"", `"next year"`, "", "[3]"},
+		{"", "next year", "&match_clause=exact", "[3]"},
+		{"", `"next year" go`, "&match_clause=or", "[3 5]"},
+		{"", "e-mail", "", "[5]"},
+		{"", "mount ОТЧЕТ", "", "[7]"},
+		{"", ":-)", "", "[3]"},
+		{"/rooms/Desk", "C++", "", "[1 2 3]"},
+		{"/rooms/Desk", `"next year"`, "", "[3 4]"},
+		{"/rooms/Desk", "go", "", "[5 6]"},
+	} {
+		var got []uint64
+		for _, m := range streamed[adminapi.Message](f, c.path+"/messages?filter="+url.QueryEscape(c.words)+c.more) {
+			got = append(got, m.ID)
 		}
-		for _, c := range []struct{ path, words, more, want string }{
-			{"", "C++", "", "[1 3]"},
-			{"", "C++", "&user_uri=bob", "[]"},
-			{"", "C++", "&case_sensitive=true", "[1]"},
-			{"", "next year", "", "[3 4]"},
-			{"", `"next year"`, "", "[3]"},
-			{"", "next year", "&match_clause=exact", "[3]"},
-			{"", `"next year" go`, "&match_clause=or", "[3 5]"},
-			{"", "e-mail", "", "[5]"},
-			{"", "mount ОТЧЕТ", "", "[7]"},
-			{"", ":-)", "", "[3]"},
-			{"/rooms/Desk", "C++", "", "[1 2 3]"},
-			{"/rooms/Desk", `"next year"`, "", "[3 4]"},
-			{"/rooms/Desk", "go", "", "[5 6]"},
-		} {
-			var got []uint64
-			for _, m := range streamed[adminapi.Message](f, c.path+"/messages?filter="+url.QueryEscape(c.words)+c.more) {
-				got = append(got, m.ID)
-			}
-			if fmt.Sprint(got) != c.want {
-				t.Errorf("%+v: found %v", c, got)
-			}
+		if fmt.Sprint(got) != c.want {
+			t.Errorf("%+v: found %v", c, got)
 		}
 	}
 }

@@ -20,8 +20,6 @@ import (
 type resource[V, J, C any, P objects.Changer[C]] struct {
 	*objects.Resource[V, J, C, P]
 	a *API
-	// complete may add to the body of a request for a new object what follows from the caller. It may be nil.
-	complete func(http.ResponseWriter, *http.Request, *C) error
 }
 
 // serve returns the routes of a type of object.
@@ -219,11 +217,6 @@ func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o c
 	if P(c).Saw() != nil {
 		return chat.Refuse(chat.CodeInvalid, "a new %s has no revision yet; leave revision out", rs.Noun)
 	}
-	if rs.complete != nil {
-		if err := rs.complete(w, r, c); err != nil {
-			return err
-		}
-	}
 	cmd, err := rs.Make(rs.a.Pool.State(), c)
 	if err != nil {
 		return err
@@ -307,11 +300,8 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 	done := func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: rs.Name(found), Offset: out.Offset})
 	}
-	switch cmd := cmd.(type) {
-	case *chat.RemoveRoom:
-		return rs.a.removeRoom(w, r, o, cmd, rs.Name(found))
-	case *chat.RemoveCategory:
-		return rs.a.removeCategory(w, r, o, cmd, done)
+	if removal, isRoom := cmd.(*chat.RemoveRoom); isRoom {
+		return rs.a.removeRoom(w, r, o, removal, rs.Name(found))
 	}
 	return rs.a.core.Submit(w, r, o, cmd, done)
 }

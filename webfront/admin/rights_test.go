@@ -9,12 +9,10 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/admin/core"
 )
 
@@ -257,7 +255,7 @@ func TestReadsAreRecorded(t *testing.T) {
 
 // What a role or a legal hold forbids is recorded, once an hour. A wrong name or a question is not.
 func TestRefusalsAreRecorded(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
+	f := newFixture(t)
 	room := f.talk()
 	token := f.issue("ann", "auditor")
 	want[objects.Hold](f, 200, "PUT", "/holds/case", `{"rooms":["Lobby"]}`)
@@ -295,11 +293,6 @@ func TestRefusalsAreRecorded(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 	f.pool.BeforeSubmit = nil
-
-	// A node of an older version would stop at the event.
-	f.pool.Must(t, chat.Origin{By: "node:n2", Node: "n2", Trusted: true}, &chat.StartNode{Version: "0.1.0"})
-	grows(0, "DELETE", "/rooms/Lobby", "", as(token)...)
-	f.pool.Must(t, chat.Origin{By: "node:n2", Node: "n2", Trusted: true}, &chat.StartNode{Version: "test"})
 	grows(1, "DELETE", "/rooms/Lobby", "", as(token)...)
 }
 

@@ -20,9 +20,3 @@ func TestTokenOfAConfiguredAdministrator(t *testing.T) {
 		}
 	}
 }
-
-// Release 0.3 ignores a role that it does not know, and takes a credential without roles for an administrator's.
-func TestOfficerNeedsTheFinishedUpgrade(t *testing.T) {
-	u := newUpgrading(t)
-	u.refused(501, chat.CodeUnsupported, "PATCH", "/admins/carol", `{"roles":{"add":["compliance-officer"]}}`)
-}

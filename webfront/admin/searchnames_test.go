@@ -9,10 +9,8 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/rules/chatcmd"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
 
@@ -122,19 +120,4 @@ func TestRemovalErasesEverySearchThatFoundTheMessage(t *testing.T) {
 	}
 	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
 	p.erased(found...)
-}
-
-func TestNearAndPatternsWaitForTheUpgrade(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	f.pool.RaiseFormat(t, event.Format06)
-	f.town()
-	f.write(f.openRoom("Hall"), "alice", "a gift in cash")
-	f.finds(filter("gift OR bribe"), "a gift in cash")
-	for _, query := range []string{"gift NEAR/5 cash", "bribe OR gift NEAR/5 cash", `/g\w+t/`} {
-		w := f.do("GET", "/messages/page"+filter(query), "")
-		f.same(query, strings.TrimSpace(w.Body.String()), "[]")
-		if got := w.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "pool upgrade finish") {
-			t.Errorf("%s gets the warning %q", query, got)
-		}
-	}
 }

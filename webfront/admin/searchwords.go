@@ -28,17 +28,13 @@ func warnOfDoubtfulSearches(w http.ResponseWriter, searches []event.Offset) {
 }
 
 // warnOfProtectedSearches names the searches whose words a removal may not erase yet.
-func warnOfProtectedSearches(w http.ResponseWriter, s *chat.State, protection string, searches []event.Offset) {
+func warnOfProtectedSearches(w http.ResponseWriter, protection string, searches []event.Offset) {
 	if len(searches) == 0 {
 		return
 	}
-	next := "the pool erases the words by itself"
-	if !s.Uses(event.Format05) {
-		next = "erase the words with `parley message erase-search --offset OFFSET`, which needs format 0.5"
-	}
 	const text = "records of searches and reads that keep their words because %s covers them: %d " +
-		"(newest offsets: %s). Once nothing protects them, %s"
-	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches), next))
+		"(newest offsets: %s). Once nothing protects them, the pool erases the words by itself"
+	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches)))
 }
 
 // newestOffsets lists as many searches as one request can erase.
@@ -81,9 +77,6 @@ func (a *API) eraseSearches(w http.ResponseWriter, r *http.Request, o chat.Origi
 func (a *API) checkErasableSearches(ctx context.Context, s *chat.State, events []event.Offset) error {
 	if a.Traces == nil {
 		return chat.Refuse(chat.CodeUnsupported, "this server cannot erase search words")
-	}
-	if !s.Uses(event.Format05) {
-		return chat.Refuse(chat.CodeConflict, "erasing search words needs format 0.5: run `parley pool upgrade finish`")
 	}
 	x := removal{a: a, s: s}
 	return a.Traces.CheckErasableBy(ctx, s, events, x.hits)

@@ -16,7 +16,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/admin/core"
 )
 
 // chatter makes the room Lobby with a message each of alice, bob and carol, and a second room.
@@ -108,7 +107,7 @@ func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	}
 }
 
-// Released consoles and typed clients send the fields that they do not use.
+// Typed clients send the fields that they do not use.
 func TestRemovalTakesUnusedFields(t *testing.T) {
 	const (
 		remove  = "/rooms/Lobby/messages/remove?what_if=true"
@@ -116,47 +115,38 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		nulls   = `"start_date":null,"end_date":null,"id":null,"match_clause":null,"case_sensitive":null,"hide":null`
 		refused = 0
 	)
-	var f *fixture
-	f = newFixture(t, func(o *core.Options) {
-		o.Visitor = func(*http.Request) (event.Principal, *chat.State, bool) {
-			return event.UserPrincipal("alice@contoso.test"), f.pool.State(), true
-		}
-	})
+	f := newFixture(t)
 	f.chatter()
-	want[map[string]any](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["administrator"]}}`)
-	console := []string{"Authorization", "", "Parley-User", "alice@contoso.test"}
 	for _, c := range []struct {
 		fields   string
-		header   []string
 		messages int
 	}{
-		{`"filter":"","user_uri":[],` + noDates, console, 3},
-		{`"filter":"bob","user_uri":[],` + noDates, console, 1},
-		{`"filter":"","user_uri":["bob"],` + noDates, nil, 1},
-		{`"filter":null,"user_uri":["bob"],` + nulls, nil, 1},
-		{`"filter":null,"user_uri":null,` + nulls, nil, 3},
-		{`"id":2,"user_uri":[ ]`, nil, 1},
-		{`"filter":"bob","match_clause":"","replace_message":null`, nil, 1},
+		{`"filter":"bob","user_uri":[],` + noDates, 1},
+		{`"filter":"","user_uri":["bob"],` + noDates, 1},
+		{`"filter":null,"user_uri":["bob"],` + nulls, 1},
+		{`"filter":null,"user_uri":null,` + nulls, 3},
+		{`"id":2,"user_uri":[ ]`, 1},
+		{`"filter":"bob","match_clause":"","replace_message":null`, 1},
 
-		{`"filter":"hello","user_uri":[]`, nil, refused}, // --user "" of a released command line
-		{`"filter":"","user_uri":[],` + noDates, nil, refused},
-		{`"filter":" ","user_uri":[],` + noDates, console, refused},
-		{`"filter":"hello","user_uri":[""],` + noDates, nil, refused},
-		{`"filter":null,"user_uri":[],` + nulls, nil, refused},
-		{`"filter":"hello","user_uri":null,"ids":[],` + nulls, nil, refused},
+		{`"filter":"hello","user_uri":[]`, refused},
+		{`"filter":"","user_uri":[],` + noDates, refused},
+		{`"filter":" ","user_uri":[],` + noDates, refused},
+		{`"filter":"hello","user_uri":[""],` + noDates, refused},
+		{`"filter":null,"user_uri":[],` + nulls, refused},
+		{`"filter":"hello","user_uri":null,"ids":[],` + nulls, refused},
 	} {
 		body := `{"remove":true,` + c.fields + `}`
 		if c.messages == refused {
-			f.refused(400, chat.CodeInvalid, "POST", remove, body, c.header...)
+			f.refused(400, chat.CodeInvalid, "POST", remove, body)
 			continue
 		}
-		w := f.do("POST", remove, body, c.header...)
+		w := f.do("POST", remove, body)
 		var got adminapi.WhatIf
 		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != 200 || *got.Messages != c.messages {
 			t.Errorf("%s: %d %s, want %d messages", body, w.Code, w.Body, c.messages)
 		}
 		warned := strings.Contains(w.Header().Get(adminapi.WarningHeader), "all messages of the room")
-		if warned != (c.messages == 3 && c.header == nil) {
+		if warned != (c.messages == 3) {
 			t.Errorf("%s warns %q", body, w.Header().Values(adminapi.WarningHeader))
 		}
 	}

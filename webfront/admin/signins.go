@@ -117,11 +117,8 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	ended := "all sign-ins, tokens and connections"
-	switch {
-	case id != "":
+	if id != "" {
 		ended = "sign-in " + id
-	case !s.Uses(event.Format03):
-		ended = "all sign-ins and tokens, but no SIP connections (for these, upgrade all nodes or disable the account)"
 	}
 	return a.core.Submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, adminapi.SignedOut{User: user, Ended: ended, Offset: out.Offset})
@@ -165,7 +162,7 @@ func (a *API) signOutSeveral(w http.ResponseWriter, r *http.Request, user event.
 // signOutsAtOnce is how many commands of signOutAll are in flight, so that they share commits.
 const signOutsAtOnce = 64
 
-// signOutAll signs out every account, even one without a listed sign-in: cookies of release 0.2 are not listed.
+// signOutAll signs out every account, even one without a listed sign-in, because that also ends its connections.
 func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 	origin, err := a.core.Origin(r, nil)
 	if err != nil {

@@ -71,10 +71,6 @@ func (a *API) traceSIP(w http.ResponseWriter, r *http.Request, o chat.Origin, in
 	if err != nil {
 		return err
 	}
-	if !a.Pool.State().Uses(event.Format05) {
-		return chat.Refuse(chat.CodeConflict, "the audit log cannot record a trace before the upgrade is finished: "+
-			"run `parley pool upgrade finish`; until then the server log has the refusals")
-	}
 	o.ID = event.CommandID{} // a repeated idempotency key must not give a trace without a record
 	start := &chatcmd.StartTrace{User: event.Principal(request.User), Address: request.Address,
 		Seconds: uint64(request.Seconds)}

@@ -58,13 +58,6 @@ func TestTraceIsRecordedFirst(t *testing.T) {
 	}
 }
 
-func TestTraceWaitsForTheUpgrade(t *testing.T) {
-	p := newUpgrading(t).refused(409, chat.CodeConflict, "POST", "/sip/trace", `{"user":"ann"}`)
-	if !strings.Contains(p.Detail, "pool upgrade finish") {
-		t.Error(p.Detail)
-	}
-}
-
 func TestTraceNamesAndRetriesALostNode(t *testing.T) {
 	var calls atomic.Int32
 	f := tracing(t, func(_ siptrace.NodeRequest, emit func(siptrace.Record) error) error {

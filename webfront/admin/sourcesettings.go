@@ -29,17 +29,12 @@ func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 			"this node cannot keep the password of a directory: it needs signing_key in its configuration")
 	}
 	name := a.sourceName(r)
-	state := a.Pool.State()
-	old, exists := state.Source(name)
+	old, exists := a.Pool.State().Source(name)
 	if !exists {
 		old.Info.Every = defaultEvery
 	}
 	info, err := applyDirectoryChange(c, old.Info)
 	if err != nil {
-		return err
-	}
-	// The rules check this too, but the leader may still run a release that does not know these settings.
-	if err := state.CheckFormat(&event.DirectorySet{Info: info}); err != nil {
 		return err
 	}
 	password, err := a.bindPassword(c, &info, &old)

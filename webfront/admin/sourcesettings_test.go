@@ -9,7 +9,6 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/ldapconn"
-	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -77,16 +76,6 @@ func TestDirectoryServersAndFilter(t *testing.T) {
 	f.refused(400, chat.CodeInvalid, "PUT", path, `{"url":"ldaps://down ldaps://dc1 ldaps://dc2"}`)
 	if d = want[adminapi.Directory](f, 200, "PUT", path, `{"filter":""}`); d.Filter != "" {
 		t.Errorf("the filter is still %q", d.Filter)
-	}
-}
-
-// Release 0.3 would ignore the filter, and give everybody an account.
-func TestNewDirectorySettingsWaitForTheUpgrade(t *testing.T) {
-	f := withDirectories(t, admintest.NewIn(t, "", oldlog.Format02))
-	for _, body := range []string{settings("ldaps://dc1 ldaps://dc2", ""), settings("ldaps://dc1", "(mail=*)")} {
-		if w := f.do("PUT", "/directories/corp", body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
-			t.Errorf("%s: %d %s", body, w.Code, w.Body)
-		}
 	}
 }
 

@@ -30,7 +30,7 @@ func orderFor(s *chat.State, name string) (*event.ErasureOrdered, error) {
 		return nil, chat.Refuse(chat.CodeConflict,
 			"several people have had this address; give one of the ids %q", people)
 	}
-	return order, s.CheckFormat(order)
+	return order, nil
 }
 
 func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *struct{}) error {

@@ -49,7 +49,6 @@ func (a *app) root() *cobra.Command {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	a.askPurpose(root)
-	a.allowReleasedEmptyOptions(root)
 	examples.Add(root)
 	descriptions.Add(root)
 	shell.Standardize(root)

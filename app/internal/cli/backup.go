@@ -204,8 +204,7 @@ func (a *app) sayRemoved(out backup.Created) {
 
 // sayShared says which contents of shared files a backup got.
 func (a *app) sayShared(x *backup.Part) {
-	if x == nil {
-		a.Say("NOTE: the node has an earlier version, so the files that users share are missing. After its upgrade the next run adds them")
+	if x == nil { // the run has failed before it got to them
 		return
 	}
 	if x.Name != "" {

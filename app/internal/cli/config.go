@@ -23,6 +23,7 @@ func (a *app) configCheckCmd() *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	config.AddFlags(cmd.Flags())
+	shell.AllowEmpty(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if a.ConfigFile == "" && a.Dir != "" {
 			return a.checkDir(cmd.Context())

@@ -42,8 +42,5 @@ func askForLockouts(ctx context.Context, pool, server string) (*adminapi.SingleS
 	if err := client.Do(ctx, apiclient.Get(nil, "single-sign-on"), &status); err != nil {
 		return nil, err
 	}
-	if status.Only == nil {
-		return nil, errors.New("it runs an earlier release")
-	}
 	return status.Only, nil
 }

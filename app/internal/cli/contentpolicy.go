@@ -76,8 +76,8 @@ func printPolicyTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
 	if trial.ImportedChecked > 0 {
 		a.Say("imported messages among those checked: %d", trial.ImportedChecked)
 	}
-	if trial.Imported+trial.Erased > 0 {
-		a.Say("messages that were not checked: %d imported, %d erased", trial.Imported, trial.Erased)
+	if trial.Erased > 0 {
+		a.Say("messages that were not checked: %d erased", trial.Erased)
 	}
 	for _, need := range trial.NeedsApproval {
 		a.Say("needs approval: %s", plain.Line(need))

@@ -165,7 +165,7 @@ func (a *app) showRun(r *adminapi.DirectoryRun) {
 
 // showTotals accounts for the entries of a directory, or for the members of its groups.
 func (a *app) showTotals(what string, totals *adminapi.DirectoryTotals) {
-	if totals.Total == 0 { // also from a node of release 0.3
+	if totals.Total == 0 {
 		return
 	}
 	a.Say("%s: %d read, %d imported, %d skipped", what, totals.Total, totals.Imported, totals.Skipped)

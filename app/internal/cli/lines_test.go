@@ -64,7 +64,7 @@ func TestPrintErrorEndsTheStream(t *testing.T) {
 	}
 }
 
-// A node before release 0.4 has no route for names: the ids stay, without a complaint. A name is always plain text.
+// If a node gives no names, the ids stay, without a complaint. A name is always plain text.
 func TestNamesFromNodes(t *testing.T) {
 	for names, want := range map[string]string{
 		"":                            "ma-chan://contoso.test/11111111-1111-4111-8111-111111111111",
@@ -78,8 +78,8 @@ func TestNamesFromNodes(t *testing.T) {
 				fmt.Fprintf(w, `[{"id":%q,"name":%s}]`, r.URL.Query().Get("id"), names)
 			default:
 				w.Header().Set("Content-Type", "application/problem+json")
-				w.WriteHeader(http.StatusNotFound)
-				fmt.Fprint(w, `{"status":404,"code":"not_found","detail":"no such resource: GET /api/v1/names"}`)
+				w.WriteHeader(http.StatusServiceUnavailable)
+				fmt.Fprint(w, `{"status":503,"code":"unavailable","detail":"nobody leads"}`)
 			}
 		}))
 		t.Cleanup(node.Close)

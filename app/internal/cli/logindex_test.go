@@ -8,7 +8,6 @@ import (
 	"parley/app/internal/datadir"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/views/eventindex"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
 )
@@ -18,7 +17,6 @@ func TestLogVerifyChecksTheIndex(t *testing.T) {
 		data := t.TempDir()
 		p := admintest.New(t, filepath.Join(data, datadir.Log))
 		fill(t, p)
-		p.RaiseFormat(t, event.Format05)
 		node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
 		marked := p.Must(t, node, &chatcmd.MarkIndex{Version: eventindex.Version})
 		s, err := eventindex.Build(t.Context(), p.Log, marked.Offset)

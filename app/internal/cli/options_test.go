@@ -20,6 +20,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
+	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/suite"
 )
@@ -35,8 +36,7 @@ var losesData = regexp.MustCompile(`^(Remove|Purge|Erase|Delete|Prune|Release|Re
 	`^Back up|from a backup`)
 
 // mayBeEmpty are the options of removals that choose nothing.
-var mayBeEmpty = []string{"reason", "purpose", "request-id", "replace-message",
-	"config", "server", "credentials", "dir"}
+var mayBeEmpty = []string{"reason", "purpose", "request-id", "replace-message"}
 
 func tableVerb(words string) *verbs.Verb {
 	all := verbs.All()
@@ -113,6 +113,13 @@ func eachOption(t *testing.T, change func(root *cobra.Command),
 	walk(p.root)
 }
 
+func newParser(t *testing.T) (p *parser) {
+	eachOption(t, func(*cobra.Command) {}, func(visited *parser, _ *cobra.Command, _ string, _ *pflag.Flag) {
+		p = visited
+	})
+	return p
+}
+
 func (p *parser) run(c *cobra.Command, args ...string) (code int, said string) {
 	p.said.Reset()
 	c.Flags().VisitAll(func(f *pflag.Flag) { f.Changed = false })
@@ -138,14 +145,13 @@ func TestNoEmptyOptionWidensARemoval(t *testing.T) {
 		for _, empty := range emptyValues {
 			code, said := p.run(c, "--"+f.Name+"="+empty)
 			refused := code == shell.ExitUsage && strings.Contains(said, "--"+f.Name) && strings.Count(said, "\n") == 1
-			opensBackup := slices.Contains(strings.Fields(releasedEmptyOptions[words]), f.Name)
 			switch {
 			case refused:
 			case code != 0:
 				t.Errorf("%s --%s=%q: exit code %d: %s", words, f.Name, empty, code, said)
 			case f.Value.Type() == "bool":
 				t.Errorf("%s --%s=%q is taken for true or false", words, f.Name, empty)
-			case removes && !opensBackup && !slices.Contains(mayBeEmpty, f.Name):
+			case removes && !slices.Contains(mayBeEmpty, f.Name):
 				t.Errorf("%s --%s=%q is accepted", words, f.Name, empty)
 			}
 		}
@@ -165,19 +171,13 @@ func TestNoEmptyOptionWidensARemoval(t *testing.T) {
 	}
 }
 
-func TestRemovalFallsBackToNoDefault(t *testing.T) {
+func TestEmptyOptionChoosesNoDefaultPool(t *testing.T) {
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
-		var line []string
-		switch {
-		case words == "backup create" && f.Name != "keep" && f.Name != "purpose":
-			line = []string{"--keep=1"}
-		case c.Root().PersistentFlags().Lookup(f.Name) != f, words == "backup restore":
-			return
-		case !losesData.MatchString(c.Short) && words != "pool resume":
+		if c.Root().PersistentFlags().Lookup(f.Name) != f {
 			return
 		}
-		if code, said := p.run(c, append(line, "--"+f.Name+"=")...); code != shell.ExitUsage {
-			t.Errorf(`%s %s --%s "": exit code %d: %s`, words, line, f.Name, code, said)
+		if code, said := p.run(c, "--"+f.Name+"="); code != shell.ExitUsage {
+			t.Errorf(`%s --%s "": exit code %d: %s`, words, f.Name, code, said)
 		}
 	})
 }
@@ -185,8 +185,9 @@ func TestRemovalFallsBackToNoDefault(t *testing.T) {
 func TestEmptyOptionsStillClearSettingsAndFilters(t *testing.T) {
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		v := tableVerb(words)
-		setsOrShows := v != nil && (!v.Changes() || v.Name() == "set" || v.Name() == "new")
-		if f.Value.Type() == "bool" || !setsOrShows && !shell.ExplainsEmpty(f.Usage) {
+		setsOrShows := v != nil && (!v.Changes() || v.Name() == "set" || v.Name() == "new") || config.IsKeyFlag(f)
+		isGlobal := c.Root().PersistentFlags().Lookup(f.Name) == f
+		if isGlobal || f.Value.Type() == "bool" || !setsOrShows && !shell.ExplainsEmpty(f.Usage) {
 			return
 		}
 		if code, said := p.run(c, "--"+f.Name, ""); code != 0 || said != "" {
@@ -195,12 +196,8 @@ func TestEmptyOptionsStillClearSettingsAndFilters(t *testing.T) {
 	})
 }
 
-// These lines worked in release 0.4, and remove nothing that was not meant.
-func TestHarmlessReleasedLinesStillRun(t *testing.T) {
-	var p *parser
-	eachOption(t, func(*cobra.Command) {}, func(visited *parser, _ *cobra.Command, _ string, _ *pflag.Flag) {
-		p = visited
-	})
+func TestValuesThatLookLikeOptions(t *testing.T) {
+	p := newParser(t)
 	for _, c := range []struct {
 		words   string
 		args    []string
@@ -211,11 +208,6 @@ func TestHarmlessReleasedLinesStillRun(t *testing.T) {
 		{"room set", []string{"Desk", "--topic", "-- closed --"}, ""},
 		{"message rm", []string{"Desk", "--filter", "--token=abc", "--replace-message", "--removed--"}, ""},
 		{"message search", []string{"--", "--filter", "--json"}, ""},
-		{"pool transfer", []string{""}, ""},
-		{"feed list", []string{"--server", ""}, ""},
-		{"backup create", []string{"b", "--passphrase-file", ""}, "counts as not given"},
-		{"backup restore", []string{"b", "--at", ""}, "--at is empty, and counts as not given"},
-		{"init", []string{"--restore", ""}, "--restore is empty, and counts as not given"},
 	} {
 		code, said := p.run(find(p.root, c.words), c.args...)
 		if code != 0 || !strings.Contains(said, c.warning) || c.warning == "" && said != "" {
@@ -224,6 +216,18 @@ func TestHarmlessReleasedLinesStillRun(t *testing.T) {
 	}
 	if code, _ := p.run(find(p.root, "message rm"), "Desk", "--reason", "--user=bob"); code != shell.ExitUsage {
 		t.Error("a removal takes its selector for the reason")
+	}
+}
+
+func TestEmptyValueWithoutAMeaningIsRefused(t *testing.T) {
+	p := newParser(t)
+	for _, line := range [][]string{
+		{"pool transfer", ""}, {"case export", "--user", ""}, {"log dump", "--room", ""}, {"init", "--restore", ""},
+	} {
+		code, said := p.run(find(p.root, line[0]), line[1:]...)
+		if code != shell.ExitUsage || !strings.Contains(said, "is empty") {
+			t.Errorf("%q: exit code %d: %s", line, code, said)
+		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -79,22 +78,6 @@ func TestQuestionBeforeErasingNamesTheCount(t *testing.T) {
 		code := a.run(t.Context(), strings.Fields(step.line))
 		if strings.Count(said.String(), step.want) != 1 || (code != 0) != (step.answer == "n") {
 			t.Errorf("%s: exit code %d: %s", step.line, code, &said)
-		}
-	}
-}
-
-func TestCountFromANodeOfRelease04(t *testing.T) {
-	for events, want := range map[string]string{
-		``: "0 messages",
-		`{"kind":"messages_removed","messages":[{},{}]},{"kind":"messages_removed","messages":[{}]}`: "3 messages",
-
-		`{"kind":"messages_removed","messages":[]}`: "too old to count",
-		`{"kind":"parted"},{"kind":"room_removed"}`: "too old to count",
-	} {
-		var preview removalPreview
-		err := json.Unmarshal([]byte(`{"what_if":true,"events":[`+events+`]}`), &preview)
-		if got := preview.count(); err != nil || !strings.Contains(got, want) {
-			t.Errorf("%s: %q, %v", events, got, err)
 		}
 	}
 }

@@ -38,9 +38,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		a.Table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
 			for _, n := range nodes {
 				ready := "no"
-				if n.FirstRelease() {
-					ready = "-"
-				} else if n.Ready {
+				if n.Ready {
 					ready = "yes"
 				}
 				figures := []any{n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients, ready}
@@ -97,9 +95,7 @@ func warnings(nodes []adminapi.NodeStatus, outsiders ...adminapi.NodeStatus) (ou
 
 // readiness returns an error if no node is ready, or, with all, if any node is not.
 func readiness(nodes []adminapi.NodeStatus, all bool) error {
-	unready := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool {
-		return n.Ready || n.FirstRelease() && !all // version 0.1 does not tell
-	})
+	unready := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool { return n.Ready })
 	if len(unready) == 0 || len(unready) < len(nodes) && !all {
 		return nil
 	}

@@ -22,7 +22,6 @@ func TestStatusFailsUnlessNodesAreReady(t *testing.T) {
 		{[]adminapi.NodeStatus{ready, full}, false, "<nil>"},
 		{[]adminapi.NodeStatus{ready, full}, true, "n2 is not ready: disk: full"},
 		{[]adminapi.NodeStatus{full, full}, false, "no node is ready; n2: disk: full"},
-		{[]adminapi.NodeStatus{{Version: "0.1.0"}}, false, "<nil>"},
 	} {
 		err := readiness(c.nodes, c.all)
 		if !strings.Contains(fmt.Sprint(err), c.want) || err != nil && !errors.Is(err, shell.ErrUnavailable) {

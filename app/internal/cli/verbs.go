@@ -110,9 +110,7 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 	if v.Changes() {
 		r.changes.Add(cmd)
 	}
-	if v.Removes() {
-		shell.MarkRemoval(cmd, "")
-	} else {
+	if !v.Removes() {
 		shell.AllowEmpty(cmd)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }
@@ -349,6 +347,7 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 		out = r.changes.Request(r.v.Method, sent)
 	}
 	out.Slow = r.v.Slow || slices.ContainsFunc(r.v.Options, func(o verbs.Option) bool { return o.Slow && r.isGiven(&o) })
+	askForWholeAnswer(r.v, q)
 	for k, v := range q {
 		if out.Query == nil {
 			out.Query = url.Values{}
@@ -404,7 +403,7 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 	if err := r.confirm(ctx, req, arg); err != nil {
 		return err
 	}
-	return r.sendForPeople(ctx, req)
+	return r.send(ctx, req)
 }
 
 // send makes a request, and prints its answer.
@@ -440,9 +439,6 @@ func (r *verbRun) show(raw json.RawMessage) {
 	}
 	if show.Fill("{messages}", raw) == "0" {
 		text = strings.TrimSuffix(text, verbs.CopiesStay)
-	}
-	if shell.Terminal(r.a.Stdout) {
-		text = strings.Replace(text, verbs.OrAReview, "", 1)
 	}
 	if text != "" {
 		r.a.Say("%s", show.Fill(text, raw))
@@ -480,14 +476,12 @@ func (r *verbRun) show(raw json.RawMessage) {
 		return
 	}
 	columns := withExcerptColumn(withHiddenColumn(r.v.Columns, list), list)
-	if shell.Terminal(r.a.Stdout) { // scripts may count the columns
-		columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
-		if r.v.Path == jobsPath {
-			var folded string
-			list, folded = foldJobs(list, r.allJobs || r.cmd.Flags().Changed("all-nodes"))
-			if folded != "" {
-				defer r.a.Say("%s", folded)
-			}
+	columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
+	if r.v.Path == jobsPath && shell.Terminal(r.a.Stdout) {
+		var folded string
+		list, folded = foldJobs(list, r.allJobs || r.cmd.Flags().Changed("all-nodes"))
+		if folded != "" {
+			defer r.a.Say("%s", folded)
 		}
 	}
 	var head []string
@@ -512,7 +506,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 	})
 }
 
-// switchColumns has the columns that the tables of some commands have only on a terminal.
+// switchColumns has the columns that the tables of some commands have only if a row needs them.
 var switchColumns = map[string]verbs.Column{
 	"room get":  {Head: "ARCHIVED", Key: "read_only"},
 	"addin get": {Head: "TRUSTED", Key: "trusted"},

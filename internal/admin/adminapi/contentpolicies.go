@@ -46,7 +46,6 @@ type ContentPolicyTrial struct {
 	Since            string     `json:"since"`
 	Messages         int        `json:"messages" doc:"versions of messages that were checked"`
 	Matched          int        `json:"matched" doc:"of these, those that match"`
-	Imported         int        `json:"imported" doc:"imported messages that were skipped: 0 since release 0.6"`
 	ImportedChecked  int        `json:"imported_checked" doc:"of the checked messages, those that were imported"`
 	Erased           int        `json:"erased" doc:"skipped, because the author's text was erased or replaced"`
 	Terms            []TermHits `json:"terms" doc:"those that occur, with the most hits first"`

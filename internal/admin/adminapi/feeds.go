@@ -39,8 +39,8 @@ func (c *ReplayedCut) All() iter.Seq2[string, io.Reader] {
 	}
 }
 
-// The option of the adapters eml, smtp and actiance that says whom their files name, and its value for the form of
-// version 0.5.
+// The option of the adapters eml, smtp and actiance that says whom their files name, and its value for the form that
+// names all recipients.
 const (
 	OptionParticipants = "participants"
 	ByRecipients       = "recipients"

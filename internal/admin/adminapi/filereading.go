@@ -2,8 +2,7 @@ package adminapi
 
 // FileReading says whether the pool reads the contents of files, and counts the existing files by outcome.
 type FileReading struct {
-	On              bool `json:"on"`
-	WaitsForUpgrade bool `json:"waits_for_upgrade,omitempty" doc:"reading begins with pool upgrade finish"`
+	On bool `json:"on"`
 
 	Read       int `json:"read"`
 	PartlyRead int `json:"partly_read" doc:"the text is too long, or a part of the file is unreadable"`

@@ -59,8 +59,8 @@ func setEnabled(row *chat.ImportRow, on bool) {
 // noTime is what exports write, in the form of plainName, for a time that has not come.
 var noTime = []string{"", "never", "null", "none", "na"}
 
-// gone reads a cell of colGone, which can only disable. Release 0.6 ignored these columns, so an import does not refuse
-// a cell that it does not understand.
+// gone reads a cell of colGone, which can only disable. Other programs put much into such columns, so an import does
+// not refuse a cell that it does not understand.
 func (t *table) gone(row *chat.ImportRow, value string) error {
 	if row.Kind != bulk.KindUser || slices.Contains(noTime, plainName(value)) {
 		return nil

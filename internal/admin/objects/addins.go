@@ -33,14 +33,14 @@ type AddInChange struct {
 }
 
 // apply returns the changed add-in. Trust is for one origin, so a move ends it, unless it is given again.
-func (c *AddInChange) apply(s *chat.State, info event.AddInInfo) (event.AddInInfo, error) {
+func (c *AddInChange) apply(info event.AddInInfo) event.AddInInfo {
 	if c.URL != nil && !sameOrigin(info.URL, *c.URL) {
 		info.Trusted = false
 	}
 	Set(&info.Name, c.Name)
 	Set(&info.URL, c.URL)
 	Set(&info.Trusted, c.Trusted)
-	return info, s.CheckFormat(&event.AddInChanged{Info: info})
+	return info
 }
 
 func sameOrigin(a, b string) bool {
@@ -72,17 +72,15 @@ func AddIns() *Resource[registry.AddIn, AddIn, AddInChange, *AddInChange] {
 			}
 			return out
 		},
-		Make: func(s *chat.State, c *AddInChange) (chat.Command, error) {
+		Make: func(_ *chat.State, c *AddInChange) (chat.Command, error) {
 			if c.Name == nil || c.URL == nil {
 				return nil, chat.Refuse(chat.CodeInvalid, "a new add-in needs a name and a url")
 			}
-			info, err := c.apply(s, event.AddInInfo{})
-			return &chat.CreateAddIn{Info: info}, err
+			return &chat.CreateAddIn{Info: c.apply(event.AddInInfo{})}, nil
 		},
 		Made: func(_ *chat.State, _ *AddInChange, out chat.Result) string { return string(out.AddIn) },
-		Alter: func(s *chat.State, x registry.AddIn, c *AddInChange, revision event.Offset) (chat.Command, error) {
-			info, err := c.apply(s, x.Info)
-			return &chat.ChangeAddIn{ID: x.ID, Info: info, Revision: revision}, err
+		Alter: func(_ *chat.State, x registry.AddIn, c *AddInChange, revision event.Offset) (chat.Command, error) {
+			return &chat.ChangeAddIn{ID: x.ID, Info: c.apply(x.Info), Revision: revision}, nil
 		},
 		Drop: func(x registry.AddIn, _ url.Values) (chat.Command, error) { return &chat.RemoveAddIn{ID: x.ID}, nil },
 	}

@@ -128,10 +128,6 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 	Set(&i.RetentionDays, c.RetentionDays)
 	Set(&i.KeepDays, c.KeepDays)
 	Set(&i.Guests, c.Guests)
-	newer := event.CategoryInfo{KeepDays: i.KeepDays, Guests: i.Guests}
-	if err := s.CheckFormat(&event.CategoryChanged{Info: newer}); err != nil {
-		return i, err
-	}
 	Set(&i.ArchiveFeeds, c.ArchiveFeeds)
 	if err := setQuota(&i.FileQuota, c.FileQuota); err != nil {
 		return i, err

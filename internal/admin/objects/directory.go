@@ -52,9 +52,6 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 		Set(&i.Description, c.Description)
 		setMail(&i.Email, c.Email)
 		Set(&i.ClaimValue, c.ClaimValue)
-		if err := s.CheckFormat(&event.GroupChanged{Info: event.GroupInfo{ClaimValue: i.ClaimValue}}); err != nil {
-			return i, err
-		}
 		return i, setPlace(s, "cn", &i.Name, c.Name, &i.Unit, c.Unit)
 	}
 	return &Resource[directory.Group, Group, GroupChange, *GroupChange]{

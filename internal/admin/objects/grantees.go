@@ -63,8 +63,8 @@ func UnitsNamed(s *chat.State, list []string) (units []event.Principal, err erro
 }
 
 // inOtherDomain reports whether a name is a distinguished name whose domain is neither that of the pool, nor that of
-// the directory entry of the object. Other requests check the domain only of synced objects, because released programs
-// name objects from files by the domain of Active Directory, which an import does not keep.
+// the directory entry of the object. Other requests check the domain only of synced objects, because scripts name
+// objects from files by the domain of Active Directory, which an import does not keep.
 func inOtherDomain(s *chat.State, name string, origin event.Origin) bool {
 	_, domain, err := dn.Split(strings.TrimSpace(name))
 	if err != nil || domain == "" || strings.EqualFold(domain, s.Domain()) {

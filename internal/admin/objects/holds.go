@@ -136,7 +136,8 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		if len(i.Authors) == 0 { // everybody's messages include all conversations
 			i.WithConversations, i.WithRooms = false, false
 		}
-		if i.AsOf = 0; len(i.Authors) > 0 && s.Uses(event.Format03) {
+		i.AsOf = 0
+		if len(i.Authors) > 0 {
 			i.AsOf = s.At()
 		}
 	}
@@ -144,11 +145,6 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 	Set(&i.WithRooms, c.WithRooms)
 	if !i.KeepsConversations() {
 		i.Conversations = nil
-	}
-	if i.WithRooms { // a leader of an earlier release would set the hold without it
-		if err := s.CheckFormat(&event.HoldSet{Info: *i}); err != nil {
-			return nil, err
-		}
 	}
 	for _, t := range []struct {
 		name string

@@ -108,9 +108,6 @@ type Resource[V, J, C any, P Changer[C]] struct {
 	Altered                     func(chat.Command) string                         // id of the object after a command of Alter; nil: ID finds it
 	Place                       func(s *chat.State, o *V) string                  // returns what Order would, at less cost than Show; nil: the lists are short
 
-	// Match is List in any order, or nil. It is kept for programs of earlier releases.
-	Match func(s *chat.State, q url.Values) ([]*V, error)
-
 	// MatchIDs is List in any order, for long lists that are ordered by ID. ByID then reads only the objects of one
 	// page. If they are nil, List is used.
 	MatchIDs func(s *chat.State, q url.Values) ([]string, error)

@@ -88,9 +88,8 @@ type Policy struct {
 	Granted              int          `json:"granted" doc:"users to whom it is granted"`
 	Revision             event.Offset `json:"revision" doc:"0: not set, the accounts' own settings apply"`
 
-	// Pointers keep the type comparable, as it was in earlier releases.
-	GrantedGroups *[]string `json:"granted_groups" doc:"names of the groups to which it is granted"`
-	GrantedUnits  *[]string `json:"granted_units" doc:"distinguished names of the units to which it is granted"`
+	GrantedGroups []string `json:"granted_groups" doc:"names of the groups to which it is granted"`
+	GrantedUnits  []string `json:"granted_units" doc:"distinguished names of the units to which it is granted"`
 }
 
 // PolicyChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's default: not
@@ -140,25 +139,24 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 }
 
 func showPolicy(v View, p policy.Policy) Policy {
-	groups, units := []string{}, []string{}
 	out := Policy{
 		Identity: p.Scope, EnablePersistentChat: p.Info.Enabled, Description: p.Info.Description, Revision: p.Revision,
-		GrantedGroups: &groups, GrantedUnits: &units,
+		GrantedGroups: []string{}, GrantedUnits: []string{},
 	}
 	for _, grantee := range v.State.Policies().Grantees(p.Scope) {
 		group, isGroup := grantee.Group()
 		unit, isUnit := grantee.Unit()
 		switch {
 		case isGroup:
-			groups = append(groups, v.State.Directory().Group(group).Info.Name)
+			out.GrantedGroups = append(out.GrantedGroups, v.State.Directory().Group(group).Info.Name)
 		case isUnit:
-			units = append(units, unitName(v.State, unit))
+			out.GrantedUnits = append(out.GrantedUnits, unitName(v.State, unit))
 		default:
 			out.Granted++
 		}
 	}
-	slices.Sort(groups)
-	slices.Sort(units)
+	slices.Sort(out.GrantedGroups)
+	slices.Sort(out.GrantedUnits)
 	return out
 }
 

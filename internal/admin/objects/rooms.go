@@ -376,9 +376,6 @@ func (c *RoomChange) apply(s *chat.State, i event.RoomInfo) (event.RoomInfo, err
 	Set(&i.Topic, c.Topic)
 	Set(&i.Disabled, c.Disabled)
 	Set(&i.ReadOnly, c.ReadOnly)
-	if err := s.CheckFormat(&event.RoomChanged{Info: event.RoomInfo{ReadOnly: i.ReadOnly}}); err != nil {
-		return i, err
-	}
 	if c.GroupMentions != nil {
 		i.NoGroupMentions = !*c.GroupMentions
 	}

@@ -103,7 +103,6 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		},
 		Find:     findUser,
 		List:     listUsers,
-		Match:    matchUsers,
 		MatchIDs: matchUserIDs,
 		ByID:     userByID,
 		Order:    func(u User) string { return string(u.User) },
@@ -159,7 +158,7 @@ func newAddress(s *chat.State, old event.Principal, text *string) (event.Princip
 	if err != nil || to == old {
 		return "", err
 	}
-	return to, s.MayRename() // asked here too, because a leader of version 0.2 would ignore the address
+	return to, nil
 }
 
 // past returns the other addresses of an account, and the other owners of its address.
@@ -257,15 +256,6 @@ func userByID(s *chat.State, id string) chat.User {
 	return u
 }
 
-func matchUsers(s *chat.State, q url.Values) (out []*chat.User, err error) {
-	ids, err := matchUserIDs(s, q)
-	for _, id := range ids {
-		user := userByID(s, id)
-		out = append(out, &user)
-	}
-	return out, err
-}
-
 func matchUserIDs(s *chat.State, q url.Values) (out []string, err error) {
 	in := event.Everyone
 	if v := q.Get("member_of"); v != "" {
@@ -317,9 +307,6 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	Set(&i.Company, c.Company)
 	Set(&i.Title, c.Title)
 	Set(&i.Bot, c.Bot)
-	if err := s.CheckFormat(&event.UserChanged{Info: event.UserInfo{Title: i.Title, Bot: i.Bot}}); err != nil {
-		return i, event.Secret{}, err
-	}
 	if err := setGuestUntil(&i, c.GuestUntil); err != nil {
 		return i, event.Secret{}, err
 	}

@@ -133,11 +133,7 @@ func (a *Server) withReason(o chat.Origin, c chat.Command) (chat.Command, string
 // repeatedBy returns the requests of an applicant that a new plan repeats. One whose plan cannot be read is not among
 // them, and so keeps waiting.
 func (a *Server) repeatedBy(applicant event.Principal, plan chat.Plan) (requests []event.Offset) {
-	s := a.Pool.State()
-	if !s.Uses(event.Format04) { // the leader may run release 0.3
-		return nil
-	}
-	for request := range s.Approvals() {
+	for request := range a.Pool.State().Approvals() {
 		if request.Applicant != applicant {
 			continue
 		}
@@ -168,7 +164,7 @@ func (a *Server) Ask(ctx context.Context, w http.ResponseWriter, o chat.Origin, 
 	a.Logger.Warn("a request waits for a second administrator; `parley approval list` shows it",
 		"request", uint64(x.Number), KeyAdmin, string(x.Applicant))
 	who := "nobody can approve it at present, so " + chat.NoApproverAdvice
-	would, _ := a.Review(a.Pool.Scratch(), &x, plan) // before format 0.5, only the plan tells whom the request names
+	would, _ := a.Review(a.Pool.Scratch(), &x, plan)
 	if all := s.ApproversOfReviewed(&x, &would, a.Configured(), a.Now()); len(all) > 0 {
 		var names []string
 		for _, p := range all[:min(len(all), 3)] {

@@ -40,8 +40,7 @@ func (a *Server) OriginOf(c Caller, words ...string) chat.Origin {
 	return o
 }
 
-// Origin returns the origin of the command of a request. A key that was used for another request is a conflict. The
-// command's id depends on the request too, so that such a key does no harm in a pool that does not use format 0.3 yet.
+// Origin returns the origin of the command of a request. A key that was used for another request is a conflict.
 func (a *Server) Origin(r *http.Request, body []byte) (chat.Origin, error) {
 	key := r.Header.Get(adminapi.KeyHeader)
 	if len(key) > maxKey {

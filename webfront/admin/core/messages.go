@@ -123,14 +123,7 @@ func (a *Server) Messages(ctx context.Context, s *chat.State, room event.RoomID,
 
 // Filter returns the selection's query for the texts of messages. All nodes of a pool select the same.
 func (sel *Selection) Filter(s *chat.State) *match.Query {
-	m := match.New(sel.Query).By(s.People().Find(sel.Query.Authors...))
-	switch {
-	case s.Uses(event.Format05):
-		return m.ThroughInvisible()
-	case s.Uses(event.Format03):
-		return m.AsSearch()
-	}
-	return m
+	return match.New(sel.Query).By(s.People().Find(sel.Query.Authors...)).ThroughInvisible()
 }
 
 // byID returns the candidates of a selection in the order of their ids.

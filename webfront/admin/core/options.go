@@ -193,7 +193,7 @@ type Options struct {
 	// and that behind a token. Both may be nil.
 	CheckVisitor func(r *http.Request) error
 	CheckSignOn  func(context.Context, *chat.SignedIn) error
-	// Relay lets another node answer a request that only that node can serve; nil: callers with a token are redirected.
+	// Relay lets another node answer a request that only that node can serve; nil: such a request is refused.
 	Relay func(w http.ResponseWriter, r *http.Request, to adminapi.Member)
 	// PageURL returns the address of the chat page, without the last slash; nil: links to it cannot be made.
 	PageURL func() string

@@ -126,26 +126,13 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 	if !x.hourly {
 		origin.ID = event.CommandID{}
 	}
-	cmd := &chat.RecordRead{What: string(ask.Route.Right), Filter: question, Items: x.Items}
+	cmd := &chat.RecordRead{What: string(ask.Route.Right), Filter: question, Items: x.Items, Purpose: why,
+		Shown: x.Shown, Disclosed: &scope, Credential: ask.Credential, Address: clientAddress(r)}
 	if len(x.Excerpts) > 0 {
 		cmd.Excerpts = &x.Excerpts
 	}
-	state := a.Pool.State()
-	if state.Uses(event.Format03) {
-		cmd.Purpose, cmd.Shown = why, x.Shown
-		if len(scope.Rooms) == 1 {
-			cmd.OnlyRoom = scope.Rooms[0]
-		}
-	} else if why != "" { // the older event has no field for it
-		cmd.Filter = withParameter(question, Purpose.Name, why)
-	}
-	if state.Uses(event.Format05) {
-		cmd.Credential, cmd.Address = ask.Credential, clientAddress(r)
-	}
-	if state.Uses(event.Format04) {
-		cmd.Disclosed = &scope
-	} else if state.Uses(event.Format03) && cmd.Shown == nil && !scope.Messages && !scope.Files {
-		cmd.Shown = new([]event.Hit) // the only way in which that format says "no messages"
+	if len(scope.Rooms) == 1 {
+		cmd.OnlyRoom = scope.Rooms[0]
 	}
 	return ask.inspection.Record(r.Context(), origin, cmd)
 }
@@ -165,14 +152,6 @@ func storable(scope event.Disclosure) event.Disclosure {
 	scope.Words = strings.ToValidUTF8(scope.Words, " ")
 	scope.Name = oneLine(scope.Name)
 	return scope
-}
-
-func withParameter(question, name, value string) string {
-	separator := "?"
-	if strings.Contains(question, "?") {
-		separator = "&"
-	}
-	return question + separator + url.Values{name: {value}}.Encode()
 }
 
 // questionOf returns path and query of a request, as one line. The path is escaped if a name in it could be taken for

@@ -2,10 +2,8 @@ package core
 
 import (
 	"bytes"
-	"cmp"
 	"io"
 	"net/http"
-	"net/url"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
@@ -36,9 +34,6 @@ func (a *Server) onNamedNode(handle Handler) Handler {
 		if id == "" || id == a.Node {
 			return handle(w, r)
 		}
-		query.Del(nodeParam.Name) // a node before version 0.7 would refuse it
-		r = r.Clone(r.Context())
-		r.URL.RawQuery = query.Encode()
 		return a.PassToNode(w, r, id)
 	}
 }
@@ -64,13 +59,6 @@ func (a *Server) PassToNode(w http.ResponseWriter, r *http.Request, id event.Nod
 // PassOn lets the node that alone can serve a request answer it. That node checks the caller's credential itself.
 // A request is passed on only once.
 func (a *Server) PassOn(w http.ResponseWriter, r *http.Request, to adminapi.Member) {
-	if a.Relay == nil && !CallerOf(r).browser {
-		there := url.URL{Scheme: "https", Host: cmp.Or(to.Admin, to.HTTPS),
-			Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
-		w.Header().Set("Location", there.String())
-		w.WriteHeader(http.StatusTemporaryRedirect)
-		return
-	}
 	fromNode := r.TLS != nil && len(r.TLS.VerifiedChains) > 0
 	if a.Relay == nil || r.GetBody == nil || fromNode {
 		answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "only %s can do this now: try again", to.ID))

@@ -220,7 +220,7 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		limit = maxBody
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, limit)
-	if err := rt.checkBody(w, r, c); err != nil {
+	if err := rt.checkBody(w, r); err != nil {
 		return err
 	}
 	if rt.Only != "" || rt.PerNode {

@@ -3,7 +3,6 @@ package core
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -20,10 +19,18 @@ import (
 	"parley/webfront/internal/desk"
 )
 
-// AllTexts is a parameter, because programs that were written for earlier releases take each entry for a message.
+// AllTexts is the parameter with which a caller can ask for messages only.
 var AllTexts = Param{Name: "all_texts", Kind: "boolean",
-	Doc: "also entries that are no messages: names, topics and descriptions of rooms, profiles, " +
-		"blocked texts, and uploads never posted"}
+	Doc: "false: only messages. By default there are also entries for names, topics and descriptions of rooms, " +
+		"profiles, blocked texts, and uploads never posted"}
+
+// WantsAllTexts reports whether the answer to a request includes the texts that are no messages.
+func WantsAllTexts(r *http.Request) bool {
+	if value := r.URL.Query().Get(AllTexts.Name); value != "" {
+		return value == "true"
+	}
+	return !CallerOf(r).browser // the console of release 0.7 leaves the parameter out when it counts messages
+}
 
 // Among returns those of some conversations that are among the rooms of a query. No rooms means all.
 func Among(conversations, rooms []event.RoomID) []event.RoomID {
@@ -49,16 +56,7 @@ func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.Roo
 	return texts, err
 }
 
-// WarnOfOtherTexts tells how many matches were left out because they are not messages.
-func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
-	if matching > 0 {
-		w.Header().Add(adminapi.WarningHeader,
-			fmt.Sprintf("left out: matches that are no messages, such as blocked texts, topics and names "+
-				"of rooms (%d). To include them, add --all-texts, or all_texts=true in the API", matching))
-	}
-}
-
-// FileContents is a parameter, because programs that were written for earlier releases expect the words in each hit.
+// FileContents is the parameter that extends a search to the contents of files.
 var FileContents = Param{Name: "file_contents", Kind: "boolean",
 	Doc: "also find messages and uploads by the contents of their files, and show excerpts"}
 
@@ -92,7 +90,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		return err
 	}
 	what := "left out: the contents of "
-	count, why := len(within), "; a search reads only file names"
+	count, why := len(within), ". To search them, add --file-contents, or file_contents=true in the API"
 	if q.InFiles != nil {
 		counts := filesearch.Counts{}
 		for _, file := range within {
@@ -101,8 +99,6 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		w.Header().Set(OutcomesHeader, counts.Encode())
 		what = "left out: all or part of the contents of "
 		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
-	} else if d.State.Uses(event.Format07) {
-		why = ". To search them, add --file-contents, or file_contents=true in the API"
 	}
 	number, files := strconv.Itoa(count), plain.Count(count, "file")
 	if !complete {

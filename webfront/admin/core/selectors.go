@@ -70,7 +70,7 @@ func (rt *Route) splitLists(r *http.Request, q url.Values, s *chat.State) {
 
 // checkBody looks for what decoding a body of JSON would lose without a word: the first of two fields with one name,
 // and the difference between an empty field and a missing one. It leaves invalid JSON to the handler.
-func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request, c Caller) error {
+func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
 	if rt.In == nil || rt.MaxBody != 0 { // a larger body has rows of an import
 		return nil
 	}
@@ -92,7 +92,7 @@ func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request, c Caller) err
 		}
 	}
 	if rt.Removes() {
-		return checkEmptyFields(w, fields, c)
+		return checkEmptyFields(w, fields)
 	}
 	return nil
 }
@@ -115,8 +115,8 @@ func (rt *Route) checkRepeatedFields(w http.ResponseWriter, fields []field) erro
 }
 
 // checkEmptyFields refuses the body of a removal if an empty field may have widened it.
-func checkEmptyFields(w http.ResponseWriter, fields []field, c Caller) error {
-	mayHaveUnused := namesMessages(fields) || isWholeForm(fields, c)
+func checkEmptyFields(w http.ResponseWriter, fields []field) error {
+	mayHaveUnused := namesMessages(fields) || isWholeForm(fields)
 	for _, f := range fields {
 		if isEmpty(f.value) && !slices.Contains(selectsNothing, f.key()) && (!mayHaveUnused || !f.looksUnused()) {
 			return refuseEmpty(f.name)
@@ -135,12 +135,12 @@ func namesMessages(fields []field) bool {
 	})
 }
 
-// formFields are the selectors of messages that the consoles of 0.3 and 0.4 always send, as do many typed clients.
+// formFields are the selectors of messages that many typed clients always send.
 var formFields = []string{"filter", "user_uri", "start_date", "end_date"}
 
 // isWholeForm reports whether a removal comes from a client that sends its unused selectors too. If none has a value,
-// the removal takes the whole room. Then all must be null, or the caller must be the console, which shows the count.
-func isWholeForm(fields []field, c Caller) bool {
+// the removal takes the whole room. Then all must be null.
+func isWholeForm(fields []field) bool {
 	hasValue := false
 	for _, name := range formFields {
 		i := slices.IndexFunc(fields, func(f field) bool { return f.key() == name })
@@ -149,7 +149,7 @@ func isWholeForm(fields []field, c Caller) bool {
 		}
 		hasValue = hasValue || !isEmpty(fields[i].value)
 	}
-	return hasValue || isNullForm(fields) || c.browser
+	return hasValue || isNullForm(fields)
 }
 
 // isNullForm reports whether all formFields are null, which typed clients send for a whole room.

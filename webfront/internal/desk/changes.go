@@ -8,39 +8,21 @@ import (
 	"parley/projections/history"
 )
 
-// RoomChange is a change of the name, topic or description of a room.
-type RoomChange struct {
-	Actor
-	Offset  event.Offset `json:"offset"`
-	At      string       `json:"at"`
-	Text    string       `json:"text" doc:"the same as changed, for people"`
-	Changed []RoomText   `json:"changed"`
-}
-
 // Part is a part of a conversation.
 type Part struct {
 	Messages []Said
-	changes  []RoomChange // only if the room has no messages that could carry them
+	changes  []Said // only if the room has no messages that could carry them
 
 	Earlier, Later bool // the size of the window has cut off messages at that end
 }
 
 // Entries returns the messages, and between them the changes of the room as entries of their own.
 func (p Part) Entries() []Said {
-	entries := []Said{}
-	add := func(changes []RoomChange) {
-		for _, c := range changes {
-			entries = append(entries, Said{Actor: c.Actor, Other: Other{KindRoomChange, c.Changed},
-				MessageVersion: MessageVersion{Offset: c.Offset, At: c.At, Text: c.Text}})
-		}
-	}
-	add(p.changes)
+	entries := append([]Said{}, p.changes...)
 	for _, message := range p.Messages {
-		before, after := message.ChangesBefore, message.ChangesAfter
-		message.ChangesBefore, message.ChangesAfter = nil, nil
-		add(before)
+		entries = append(entries, message.changesBefore...)
 		entries = append(entries, message)
-		add(after)
+		entries = append(entries, message.changesAfter...)
 	}
 	return entries
 }
@@ -54,11 +36,12 @@ func (r *room) withChanges(ctx context.Context, messages []Said, w Window) (Part
 		return part, err
 	}
 	// takeBefore takes the pending changes from before a message; nil: all.
-	takeBefore := func(m *Said) []RoomChange {
-		var taken []RoomChange
+	takeBefore := func(m *Said) []Said {
+		var taken []Said
 		for len(pending) > 0 && (m == nil || pending[0].isBefore(m)) {
 			t := &pending[0]
-			taken = append(taken, RoomChange{t.Actor, t.Offset, t.At, t.Text, t.Changed})
+			taken = append(taken, Said{Actor: t.Actor, Other: Other{KindRoomChange, t.Changed},
+				MessageVersion: MessageVersion{Offset: t.Offset, At: t.At, Text: t.Text}})
 			pending = pending[1:]
 		}
 		return taken
@@ -78,10 +61,10 @@ func (r *room) withChanges(ctx context.Context, messages []Said, w Window) (Part
 		takeBefore(&previous[0])
 	}
 	for i := range messages {
-		messages[i].ChangesBefore = takeBefore(&messages[i])
+		messages[i].changesBefore = takeBefore(&messages[i])
 	}
 	if len(next) == 0 {
-		last.ChangesAfter = takeBefore(nil)
+		last.changesAfter = takeBefore(nil)
 	}
 	return part, nil
 }

@@ -24,8 +24,9 @@ type Said struct {
 	Reactions []event.Reaction `json:"reactions,omitempty" doc:"the same"`
 
 	Other
-	ChangesBefore []RoomChange `json:"changes_before,omitempty" doc:"of the room's texts, since the message before"`
-	ChangesAfter  []RoomChange `json:"changes_after,omitempty" doc:"the same after the room's last message"`
+
+	// Changes of the room's texts since the message before, and after the room's last message.
+	changesBefore, changesAfter []Said
 
 	// Of the first version.
 	place       history.Place

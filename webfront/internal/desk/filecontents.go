@@ -13,9 +13,9 @@ import (
 )
 
 // SearchFiles returns the search for the words of a query in the contents of files. It returns nil if there are no
-// words, or if the pool cannot have read any file.
+// words, or if this node has no files.
 func (d *Desk) SearchFiles(ctx context.Context, q event.Query) (*filesearch.Search, error) {
-	if d.Files == nil || !d.State.Uses(event.Format07) {
+	if d.Files == nil {
 		return nil, nil
 	}
 	withoutNames := *d

@@ -19,11 +19,7 @@ func (d *Desk) Compile(ctx context.Context, q event.Query) (*compliancequery.Que
 			return nil, err
 		}
 	}
-	compile := compliancequery.CompileAsWords // as release 0.6 understands the record of the search
-	if d.State.Uses(event.Format07) {
-		compile = compliancequery.Compile
-	}
-	compiled, err := compile(q, all)
+	compiled, err := compliancequery.Compile(q, all)
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}

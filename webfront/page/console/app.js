@@ -8,7 +8,7 @@ import { learn } from "./described.js";
 import { run } from "./frame.js";
 import { pages } from "./pages.js";
 import { action, heading, literal, refusal } from "./parts.js";
-import { getSelf, Problem, self } from "./request.js";
+import { get, Problem, self } from "./request.js";
 
 texts.shown = literal;
 
@@ -22,7 +22,7 @@ for (let why = "", last = ""; ;) {
   document.documentElement.dataset.theme = me.preferences?.theme ?? "";
   Object.assign(self, { admin: "sip:" + me.address, roles: [], may: [] });
   try {
-    const [caller] = await Promise.all([getSelf(), learn()]);
+    const [caller] = await Promise.all([get("/self"), learn()]);
     Object.assign(self, caller);
   } catch (e) {
     if (!(e instanceof Problem && e.rule === "A1")) {

@@ -113,7 +113,7 @@ function request(r) {
         "div",
         { class: "choices" },
         r.approvers.includes(self.admin) && action("Approve", approve, { class: "main" }),
-        r.may_decline !== false && action(own ? "Withdraw" : "Decline", drop), // a node of 0.4 omits the field
+        r.may_decline && action(own ? "Withdraw" : "Decline", drop),
       ),
   );
 }

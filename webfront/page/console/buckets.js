@@ -69,12 +69,7 @@ const settings = (buckets, added) => [
 /** addedAdapters returns the names of the adapters of a firm's own build that write files. */
 export async function addedAdapters() {
   /** @type {{name: string, built_in: boolean, files: boolean}[]} */
-  const adapters = await get("/node/adapters").catch((e) => {
-    if (e instanceof Problem && e.code === "not_found") {
-      return []; // a node before version 0.4 lacks the route
-    }
-    throw e;
-  });
+  const adapters = await get("/node/adapters");
   return adapters.filter((a) => a.files && !a.built_in).map((a) => a.name);
 }
 

@@ -8,7 +8,7 @@ import { go, href } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
 import { askForTrial, trialResult, warningsAboutTerms } from "./policytrial.js";
 import { change } from "./preview.js";
-import { at, get, may, Problem, self, send, sentence, warningOf } from "./request.js";
+import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
 
 /**
  * @typedef {object} Policy as in the API
@@ -251,7 +251,7 @@ function showPolicy({ main, signal }, policy) {
     fields: policy ? fields() : [nameField, ...fields()],
     values: policy
       ? { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories }
-      : { operators: self.hasFormat06, files: self.hasFormat07, unreadable: "allow" },
+      : { operators: true, files: true, unreadable: "allow" },
     label: "Content policy",
     submit: policy ? "Save" : "Create",
     run: submitWith(save),

@@ -3,7 +3,7 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { banner } from "./parts.js";
-import { address, at, get, Problem, self, sentence } from "./request.js";
+import { address, at, get, Problem, sentence } from "./request.js";
 
 /**
  * @typedef {object} Verdict
@@ -29,9 +29,6 @@ import { address, at, get, Problem, self, sentence } from "./request.js";
 const patience = 30;
 
 const checkYourself = "Check it with parley-verify before you hand it over.";
-const duringUpgrade =
-  "Your browser shows how this download ends. A proof gets no verdict here until all nodes are upgraded and you " +
-  `reload this page. ${checkYourself}`;
 
 /** @param {string} title @param {string[]} [items] */
 const points = (title, items = []) =>
@@ -77,7 +74,7 @@ function statusView({ state, file, reason = "", verdict, advice }, href) {
       return [
         banner(
           "warn",
-          "No node reports on this download. Its node may be busy, have stopped, or run an older version. " +
+          "No node reports on this download. Its node may be busy, or have stopped. " +
             `If you got a proof, it has no verdict. ${checkYourself}`,
         ),
         el("p", {}, el("a", { href, download: "" }, "Download without a check")),
@@ -122,12 +119,8 @@ export const outcomeArea = () => el("div", { class: "stack", role: "status", "ar
 
 /** @param {string} path of the route @param {Record<string, any>} query @param {HTMLElement} area an outcomeArea */
 export function downloadLink(path, query, area) {
-  const href = address(path, { ...query, cover: null }); // a node of release 0.5 refuses "cover" and "download"
+  const href = address(path, query);
   const onclick = () => {
-    if (!self.followsDownloads) {
-      fill(area, banner("warn", duringUpgrade));
-      return;
-    }
     const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
     link.setAttribute("href", address(path, { ...query, download: id }));
     follow(id, href, area);

@@ -9,7 +9,6 @@ import { finish } from "./resource.js";
 /**
  * @typedef {object} FileReading as in the API
  * @property {boolean} on
- * @property {boolean} [waits_for_upgrade]
  * @property {number} read
  * @property {number} partly_read
  * @property {number} scan
@@ -37,9 +36,6 @@ async function turnOn() {
 
 /** @param {FileReading} reading */
 function stateOf(reading) {
-  if (reading.waits_for_upgrade) {
-    return "The pool begins to read files when an operator finishes the upgrade.";
-  }
   return reading.on
     ? "The pool reads each file once, for search and content policies."
     : "Reading is off. New files are unreadable for search and content policies.";
@@ -63,6 +59,6 @@ export function fileReadingCard(reading) {
       ["Failed", number(reading.failed)],
       ["Waiting", number(reading.waiting)],
     ]),
-    may("supervision.change") && !reading.waits_for_upgrade && el("div", {}, button),
+    may("supervision.change") && el("div", {}, button),
   );
 }

@@ -6,7 +6,7 @@ import { confirmSignOut } from "../client/signin/confirmsignout.js";
 import { manageFactors } from "../client/signin/factors.js";
 import { icon } from "../client/base/icons.js";
 import { empty, iconButton, initials } from "../client/base/parts.js";
-import { href, parse, reload, remember } from "./links.js";
+import { href, parse, reload } from "./links.js";
 import { action, heading, refusal } from "./parts.js";
 import { get, may, self } from "./request.js";
 
@@ -37,25 +37,6 @@ export const offered = (path, object) => known.map((p) => may(p.right) && p.abou
 
 /** @type {Record<string, import("../client/base/icons.js").Icon>} */
 const icons = { search: "search", holds: "lock", cases: "archive", feeds: "feed", activity: "clock" };
-
-/**
- * The pages that were tabs of another page in an earlier release, by their former addresses.
- * @type {Map<string, string[]>}
- */
-const moved = new Map([
-  ["holds/retention", ["retention"]],
-  ["holds/removal", ["removal"]],
-]);
-
-/** currentAddress parses the address of the page. It replaces a former address by the present one. */
-function currentAddress() {
-  const { parts, query } = parse(location.hash);
-  const present = moved.get(parts.join("/"));
-  if (present) {
-    remember(present, Object.fromEntries(query));
-  }
-  return { parts: present ?? parts, query };
-}
 
 /** @param {string} label @param {Page[]} pages */
 function navigation(label, pages) {
@@ -183,7 +164,7 @@ export function run(pages, me, organisation) {
     shown.abort();
     shown = new AbortController();
     const { signal } = shown;
-    const { parts, query } = currentAddress();
+    const { parts, query } = parse(location.hash);
     const page = parts.length > 0 ? pages.find((p) => p.path === parts[0]) : start;
     help.setAttribute("href", page?.help ?? "/help/administer/console");
     document.querySelectorAll("dialog").forEach((d) => d.close());

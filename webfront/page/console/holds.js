@@ -10,7 +10,7 @@ import { matterView, officer } from "./matter.js";
 import { action, badge, banner, card, count, done, facts, heading, later, link, plain, table } from "./parts.js";
 import { coverageNotes } from "./preview.js";
 import { reason } from "./removal.js";
-import { at, get, may, Problem, self, send } from "./request.js";
+import { at, get, may, Problem, send } from "./request.js";
 import { messages } from "./search.js";
 
 /**
@@ -196,7 +196,7 @@ async function counted(h, purpose) {
   const with_conversations = (h.with_conversations && user_uri.length > 0) || "";
   const with_rooms = (h.with_rooms && user_uri.length > 0) || "";
   const scope = { user_uri, with_conversations, with_rooms, room, category, start_date, end_date };
-  const question = { ...scope, result_size: 0, purpose };
+  const question = { ...scope, all_texts: false, result_size: 0, purpose };
   try {
     const { total, warning } = await look("/messages/page", question);
     return { amount: messages(total), warning };
@@ -237,13 +237,12 @@ async function showHold(view, h) {
     until,
   };
   const changes = may("hold.change") && !h.released;
-  const exportsItself = self.hasFormat07 && !h.released;
   view.main.append(
     el("a", { class: "back", href: href(["holds"]) }, "All holds"),
     heading(
       h.hold,
       state(h),
-      may("log.read") && !exportsItself && linkButton("Export for eDiscovery", ["cases"], asCase),
+      may("log.read") && h.released && linkButton("Export for eDiscovery", ["cases"], asCase),
       changes && linkButton("Change", ["holds", "change", h.hold]),
       changes && action("Release…", release, { class: "warns" }),
     ),
@@ -263,7 +262,7 @@ async function showHold(view, h) {
         ["Why released", h.release_reason && el("bdi", {}, h.release_reason)],
       ]),
     ),
-    self.hasFormat07 ? later(matterView(view, h)) : "",
+    later(matterView(view, h)),
   );
 }
 

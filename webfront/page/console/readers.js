@@ -67,7 +67,7 @@ export async function showReaders(view) {
   const days = dayFields("since", "until");
   let what = "anything in this room";
   if (id) {
-    const { rows } = await look(at`/rooms/${room.id}/conversation`, { id, result_size: 0 }, signal);
+    const { rows } = await look(at`/rooms/${room.id}/conversation`, { id, result_size: 0, all_texts: false }, signal);
     const m = rows.find((/** @type {any} */ one) => has(one, id));
     const named = [m, ...(m.earlier ?? [])].flatMap((v) => v.files ?? []).find((f) => f.id === file);
     what = file ? `the file ${named?.name ?? ""}` : "this message";

@@ -146,6 +146,7 @@ async function removeMany(v) {
     const first = await look("/messages/page", {
       ...which,
       room: v.room,
+      all_texts: false,
       oldest_first: true,
       result_size: 20,
       purpose,

@@ -12,28 +12,6 @@ import { addFactorIfNeeded, manageFactors } from "../client/signin/factors.js";
  * }} Refusal
  */
 
-/** Refusals of release 0.3, by their cause. The group is the subject. */
-const olderTexts = {
-  unknown_parameter: / has no parameter "(\w+)"$/u,
-  needs_reason: /^this needs a reason and a second administrator: (.*)\. Repeat it with /u,
-  password_link: /\. Keep the link (\S+) until then$/u,
-};
-
-/**
- * olderCause returns the fields that nodes before version 0.4 do not send. It has to read their texts.
- * @param {string} detail
- * @returns {{cause?: string, subject?: string}}
- */
-function olderCause(detail) {
-  for (const [cause, text] of Object.entries(olderTexts)) {
-    const found = text.exec(detail);
-    if (found) {
-      return { cause, subject: found[1] };
-    }
-  }
-  return {};
-}
-
 /** @param {string} detail a text of the server @returns a sentence, without what is for the command line */
 export function sentence(detail) {
   const text = detail
@@ -55,7 +33,7 @@ export class Problem extends Error {
     this.rule = rule;
     this.principal = principal;
     this.rows = rows;
-    const { cause = "", subject = "" } = p.cause ? p : olderCause(detail);
+    const { cause = "", subject = "" } = p;
     /** What narrows the code, such as "unknown_parameter". */
     this.cause = cause;
     /** It depends on the cause, such as the name of the parameter. */
@@ -70,9 +48,6 @@ export const self = {
   admin: "",
   roles: /** @type {string[]} */ ([]),
   may: /** @type {string[]} */ ([]),
-  followsDownloads: false,
-  hasFormat06: false,
-  hasFormat07: false,
 };
 
 /** @param {string} right as in package roles, such as "room.change" */
@@ -137,27 +112,6 @@ const resumeDialog = async () =>
   document.querySelector("dialog[open] :is(input, textarea)") !== null &&
   signInAgain("You have been signed out. What you have typed is kept.", self.admin.replace(/^sip:/u, ""));
 
-/** Parameters of version 0.4 without which the answer of an older node still serves. */
-const optional = ["all_texts", "brief"];
-
-/**
- * requestAnyVersion repeats a request in its older form if, during an upgrade, a node before version 0.4 refuses it.
- * @param {(url: string) => Promise<Response>} request @param {string} path @param {Query} [query]
- */
-async function requestAnyVersion(request, path, query) {
-  const r = await request(address(path, query));
-  if (r.status !== 400) {
-    return r;
-  }
-  const { cause, subject } = await problemOf(r.clone());
-  if (cause !== "unknown_parameter" || !["in_path", ...optional].includes(subject)) {
-    return r;
-  }
-  const older = new URLSearchParams(queryText(query));
-  optional.forEach((name) => older.delete(name));
-  return request("/api/v1" + path + queryText(older));
-}
-
 /**
  * ask returns a good answer, or throws. If the user is no longer signed in, the window gets the event "signedout"; if a role
  * is lacking, "forbidden".
@@ -172,12 +126,12 @@ async function ask(method, path, options) {
     ...(body && { "Content-Type": "application/json" }),
     ...(method !== "GET" && { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") }),
   };
-  const request = (/** @type {string} */ url) =>
-    fetch(url, { method, headers, signal, body: body && JSON.stringify(body) }).catch((e) => {
+  const request = () =>
+    fetch(address(path, query), { method, headers, signal, body: body && JSON.stringify(body) }).catch((e) => {
       throw signal?.aborted ? e : unreachable();
     });
   for (let tries = method === "GET" ? 1 : 3; ; tries--) {
-    const r = await requestAnyVersion(request, path, query);
+    const r = await request();
     if (r.ok) {
       return r;
     }
@@ -202,17 +156,6 @@ async function ask(method, path, options) {
 
 /** @param {string} path @param {Query} [query] @param {AbortSignal} [signal] @returns {Promise<any>} */
 export const get = async (path, query, signal) => (await ask("GET", path, { query, signal })).json();
-
-/** getSelf returns the fields of self. */
-export async function getSelf() {
-  const r = await ask("GET", "/self", {});
-  return {
-    ...(await r.json()),
-    followsDownloads: r.headers.has("Parley-Follows-Downloads"),
-    hasFormat06: r.headers.has("Parley-Format-06"),
-    hasFormat07: r.headers.has("Parley-Format-07"),
-  };
-}
 
 /**
  * some returns a part of a list, and the length of the whole.

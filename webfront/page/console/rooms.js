@@ -9,9 +9,6 @@ import { ask, resource, whoList } from "./resource.js";
 import { expired, minimumRetention, promised } from "./retention.js";
 import { why } from "./why.js";
 
-/** @param {{message_count?: number, last_message_id: number}} room from a node before 0.4, it has no count */
-const messageCount = (room) => number(room.message_count ?? room.last_message_id);
-
 /** @param {string} label @param {string} help @returns {Partial<import("./fields.js").Field>} */
 const people = (label, help) => ({ label, help, suggest: "principals", placeholder: "Add a person or group…" });
 
@@ -173,7 +170,7 @@ export const rooms = resource(
       { title: "Category", cell: (r) => link(r.category, ["categories", r.category_id]) },
       { title: "Managers", cell: (r) => (r.managed || r.direct ? whoList(r.managers) : badge("No manager", "warn")) },
       { title: "In it now", cell: (r) => number(r.participants), number: true },
-      { title: "Messages", cell: (r) => messageCount(r), number: true },
+      { title: "Messages", cell: (r) => number(r.message_count), number: true },
     ],
     context: (r) => ({ room: () => ({ room: r.id }) }),
     listed: { direct: "false" },
@@ -266,7 +263,8 @@ export const rooms = resource(
     erases: "removal",
     cards: (r) => [why({ room: r.id })],
     removal: (r) =>
-      `Every node erases its messages (posted so far: ${messageCount(r)}) and files (${bytes(r.file_bytes)}) for good. ` +
+      `Every node erases its messages (posted so far: ${number(r.message_count)}) ` +
+      `and files (${bytes(r.file_bytes)}) for good. ` +
       "Archives and earlier backups keep their copies. To keep the messages, disable the room instead.",
   },
 );

@@ -13,7 +13,7 @@ import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
 import { askedOnce, purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
-import { at, get, may, self } from "./request.js";
+import { at, get, may } from "./request.js";
 import { threadLink } from "./threads.js";
 
 /**
@@ -152,7 +152,7 @@ export async function hits(values, signal, matter) {
   } = values;
   const question = {
     all_texts: true,
-    file_contents: self.hasFormat07 || "",
+    file_contents: true,
     with_rooms: (with_rooms && user_uri?.length > 0) || "",
     with_conversations,
     filter,
@@ -213,7 +213,7 @@ function nextSteps(values, rows, total, plainWords) {
   const inRooms = rows.every((h) => h.room_id && h.kind !== "blocked");
   const everything = total === rows.length && inRooms && !user_uri && !room; // then a case is about these rooms
   const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
-  const filter = self.hasFormat07 && !values.match_clause && !plainWords ? values.filter : "";
+  const filter = !values.match_clause && !plainWords ? values.filter : "";
   const period = { since: start_date, until: end_date };
   const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date, filter };
   const toExport = { user: user_uri, with_rooms, with_conversations, room: rooms, ...period, filter };

@@ -77,7 +77,7 @@ const sources = {
  * @param {() => import("./request.js").Query} [room] only those who can be added to this room
  */
 export function suggest(input, from, take, room) {
-  // The server refuses a category that is mistyped, and a node before version 0.5 knows nothing of new rooms.
+  // The server refuses a category that is mistyped.
   const find = (/** @type {string} */ text) =>
     room && may("eligible.read") ? eligible(room(), text).catch(() => sources[from](text)) : sources[from](text);
   const list = el("ul", {

@@ -263,7 +263,7 @@ async function grant(u) {
 
 /** @param {any} u @returns the policy that applies to a person, and why */
 function appliedPolicy(u) {
-  const scope = u.effective_policy ?? u.policy; // a node before version 0.7 says only what is granted
+  const scope = u.effective_policy;
   const reason = u.effective_policy_reason && ": " + u.effective_policy_reason;
   return scope ? el("span", {}, link(policyName(scope), ["policies", scope]), reason) : "None";
 }

@@ -80,12 +80,9 @@ const attempts = [
 
 /**
  * @param {string} title @param {Column[]} columns
- * @param {any[] | undefined} rows the first of them @param {number} total
+ * @param {any[]} rows the first of them @param {number} total
  */
 function part(title, columns, rows, total) {
-  if (rows === undefined) {
-    return card(title, banner("warn", "This list is missing, because a node of an earlier release has answered."));
-  }
   return card(
     title,
     pagesOf(title, columns, rows, "None."),

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { blame } from "../console/blame.js";
-import { addedAdapters } from "../console/buckets.js";
 import { fieldsOf, learn } from "../console/described.js";
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
@@ -12,7 +11,7 @@ import { href, parse } from "../console/links.js";
 import { causes, verdict, withoutBarrierCommands } from "../console/overview.js";
 import { literal } from "../console/parts.js";
 import { selectors } from "../console/removal.js";
-import { address, at, get, Problem } from "../console/request.js";
+import { address, at, Problem } from "../console/request.js";
 
 test("a removal sends only the fields that are filled in", () => {
   assert.deepEqual(selectors({ filter: "", user_uri: [], start_date: "", end_date: "" }), {});
@@ -212,34 +211,10 @@ test("names that proxies rewrite are sent in the query", () => {
   }
 });
 
-test("an older node gets such names in the path", async (t) => {
-  const refusal = JSON.stringify({ detail: 'GET /holds/{hold} has no parameter "in_path"' });
-  t.mock.method(globalThis, "fetch", (url) =>
-    Promise.resolve(url.includes("in_path") ? new Response(refusal, { status: 400 }) : new Response(`"${url}"`)),
-  );
-  assert.equal(await get(at`/holds/${"2026/14"}`), "/api/v1/holds/2026%2F14");
-});
-
-test("an older node has no added adapters", async (t) => {
-  let status = 404;
-  const codes = { 404: "not_found", 500: "internal" };
-  const refusal = () => new Response(JSON.stringify({ code: codes[status] }), { status });
-  t.mock.method(globalThis, "fetch", () => Promise.resolve(refusal()));
-  assert.deepEqual(await addedAdapters(), []);
-  status = 500;
-  await assert.rejects(addedAdapters(), { code: "internal" });
-});
-
-test("a problem has its cause, also from an older node", () => {
+test("a problem has its cause", () => {
   const link = "https://chat.contoso.test/#password=abc";
   for (const [refusal, cause, subject] of [
     [{ detail: "any words", cause: "password_link", subject: link }, "password_link", link],
-    [{ detail: `request 7 waits. Keep the link ${link} until then` }, "password_link", link],
-    [
-      { detail: "this needs a reason and a second administrator: remove it. Repeat it with a reason (--reason)" },
-      "needs_reason",
-      "remove it",
-    ],
     [{ detail: 'there is no room "Lobby"' }, "", ""],
   ]) {
     const problem = new Problem(refusal);

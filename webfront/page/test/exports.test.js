@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { contentsOf } from "../console/casecontents.js";
 import { downloadLink, outcomeArea, statuses } from "../console/downloads.js";
-import { Problem, self } from "../console/request.js";
+import { Problem } from "../console/request.js";
 import { usedKeys } from "../console/signingkeys.js";
 
 async function shown(...answers) {
@@ -23,7 +23,7 @@ test("a download is followed to its end, or until no node knows it", async () =>
   assert.deepEqual(await shown("checking"), ["checking", "unknown"]);
 });
 
-test("during an upgrade, a download has no parameter that an older node refuses", () => {
+test("a click gives a download the id by which it is followed", () => {
   globalThis.Node = class extends EventTarget {
     setAttribute = (name, value) => (this[name] = value);
     replaceChildren = (...children) => (this.children = children);
@@ -34,14 +34,10 @@ test("during an upgrade, a download has no parameter that an older node refuses"
   };
   const createElement = () => new globalThis.Node();
   globalThis.document = { createElement, createElementNS: createElement };
-  const parameters = (followsDownloads) => {
-    Object.assign(self, { followsDownloads });
-    const link = downloadLink("/walls/1/proof", { version: 3, cover: true }, outcomeArea());
-    link.dispatchEvent(new Event("click"));
-    return [...new URL(link.href, "https://parley.test").searchParams.keys()];
-  };
-  assert.deepEqual(parameters(false), ["version"]);
-  assert.deepEqual(parameters(true), ["version", "cover", "download"]);
+  const link = downloadLink("/walls/1/proof", { version: 3, cover: true }, outcomeArea());
+  link.dispatchEvent(new Event("click"));
+  const parameters = [...new URL(link.href, "https://parley.test").searchParams.keys()];
+  assert.deepEqual(parameters, ["version", "cover", "download"]);
 });
 
 test("a key checks later exports up to a lost or revoked key", () => {

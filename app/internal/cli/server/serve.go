@@ -40,6 +40,7 @@ func (a *runner) serveCmd() *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	config.AddFlags(cmd.Flags())
+	shell.AllowEmpty(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var level slog.LevelVar
 		logger := a.Logger(&level)

@@ -10,8 +10,7 @@ import (
 	"parley/internal/text/typos"
 )
 
-// AcceptAlso lets the option name be given by another name too, usually the one that it had in an earlier release.
-// An empty other name has no effect.
+// AcceptAlso lets the option name be given by another name too. An empty other name has no effect.
 func AcceptAlso(options *pflag.FlagSet, name, other string) {
 	if other == "" {
 		return

@@ -12,44 +12,16 @@ import (
 	"parley/internal/text/userinput"
 )
 
-// emptyAllowed is the annotation of the commands and options that AllowEmpty was called for.
+// emptyAllowed is the annotation of the commands that AllowEmpty was called for.
 const emptyAllowed = "parley-empty-allowed"
 
-// AllowEmpty lets options of a command be empty. Without names it means all options, which is right only for a command
-// that removes nothing. With names, the command warns that an empty one counts as not given.
-func AllowEmpty(cmd *cobra.Command, options ...string) {
-	if len(options) == 0 {
-		if cmd.Annotations == nil {
-			cmd.Annotations = map[string]string{}
-		}
-		cmd.Annotations[emptyAllowed] = "true"
-	}
-	for _, name := range options {
-		if cmd.Flags().SetAnnotation(name, emptyAllowed, []string{"true"}) != nil {
-			panic(fmt.Sprintf("%s has no option --%s", cmd.CommandPath(), name))
-		}
-	}
-}
-
-// removal is the annotation that MarkRemoval sets.
-const removal = "parley-removal"
-
-// MarkRemoval says that a command removes something: always, or only with the option when. Such a call takes no empty
-// value for an option that chooses the pool, nor for one that AllowEmpty names.
-func MarkRemoval(cmd *cobra.Command, when string) {
+// AllowEmpty lets the command's own options be empty, which clears a setting or a filter. That is right only for a
+// command that removes nothing.
+func AllowEmpty(cmd *cobra.Command) {
 	if cmd.Annotations == nil {
 		cmd.Annotations = map[string]string{}
 	}
-	cmd.Annotations[removal] = when
-}
-
-// removes reports whether MarkRemoval applies to this call of a command.
-func removes(cmd *cobra.Command) bool {
-	when, marked := cmd.Annotations[removal]
-	if option := cmd.Flags().Lookup(when); option != nil {
-		return option.Changed && option.Value.String() != option.DefValue
-	}
-	return marked
+	cmd.Annotations[emptyAllowed] = "true"
 }
 
 // remarks are options that select nothing, and so may be empty in every command.
@@ -149,19 +121,16 @@ func (o *typedOption) swallowed(cmd *cobra.Command, line []string) string {
 	return ""
 }
 
-// checkEmpty refuses an empty value that may make the command remove more than was meant.
+// checkEmpty refuses an empty value unless it has a meaning. It may be a variable that is not set.
 func (o *typedOption) checkEmpty(cmd *cobra.Command) error {
 	isGlobal := cmd.Root().PersistentFlags().Lookup(o.Name) == o.Flag
 	switch {
 	case !slices.ContainsFunc(o.values, userinput.NamesNothing), slices.Contains(remarks, o.Name):
 		return nil
-	case removes(cmd) && (isGlobal || o.Annotations[emptyAllowed] != nil): // refused below
-	case isGlobal:
-		return nil
 	case o.replacesList(cmd) && !slices.Equal(o.values, []string{""}):
 		return Usagef(`%s: a value of --%s is empty, so nothing was done; to empty the list, give only ""`,
 			cmd.CommandPath(), o.Name)
-	case ExplainsEmpty(o.Usage), cmd.Annotations[emptyAllowed] != "", o.Annotations[emptyAllowed] != nil:
+	case ExplainsEmpty(o.Usage), cmd.Annotations[emptyAllowed] != "" && !isGlobal:
 		return nil
 	}
 	return Usagef("%s: --%s is empty, so nothing was done; give it a value", cmd.CommandPath(), o.Name)
@@ -180,9 +149,6 @@ func (o *typedOption) warnings(cmd *cobra.Command) (texts []string) {
 	if len(o.values) > 1 && !collects(o.Flag) {
 		return []string{fmt.Sprintf("--%s is given %d times; only the last value counts", o.Name, len(o.values))}
 	}
-	if o.Annotations[emptyAllowed] != nil && slices.Contains(o.values, "") {
-		texts = append(texts, fmt.Sprintf("--%s is empty, and counts as not given", o.Name))
-	}
 	if o.replacesList(cmd) && slices.ContainsFunc(o.values, emptyItem.MatchString) {
 		texts = append(texts, fmt.Sprintf("--%s has an empty item; the list gets only the others", o.Name))
 	}
@@ -200,7 +166,7 @@ func (o *typedOption) warnings(cmd *cobra.Command) (texts []string) {
 }
 
 // emptyArgumentIsNone are the commands for which an empty argument is the same as none.
-var emptyArgumentIsNone = []string{"help", "manual", "transfer"}
+var emptyArgumentIsNone = []string{"help", "manual"}
 
 // checkEmptyArguments refuses empty arguments.
 func checkEmptyArguments(cmd *cobra.Command, args []string) error {

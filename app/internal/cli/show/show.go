@@ -122,9 +122,6 @@ func Line(text string) string {
 // Cell returns a field as a table shows it.
 func Cell(o map[string]json.RawMessage, key string) string {
 	key, items := strings.CutSuffix(key, "[]")
-	if key == "message_count" && o[key] == nil { // a node before 0.4, whose ids have no gaps from restores
-		key = "last_message_id"
-	}
 	var list []json.RawMessage
 	if json.Unmarshal(o[key], &list) != nil {
 		return Plain(o[key])

@@ -16,12 +16,14 @@ var (
 	since = Option{Name: "since", Kind: Time, Value: "TIME", Help: "only from this time on"}
 	until = Option{Name: "until", Kind: End, Value: "TIME", Help: "only up to this time; a date alone includes that day"}
 	csv   = Option{Name: "csv", Kind: Switch, Help: "write all rows as CSV, for a spreadsheet"}
-	via   = Option{Name: "via", Kind: Switch, Help: "with --csv, add a column with the credential of each read"}
 )
 
-// AllTexts is an option of the compliance searches. Output for people implies it.
-var AllTexts = Option{Name: "all-texts", Kind: Switch, Query: true,
-	Help: "with --json: also list what is no message, such as topics and blocked texts; other output always has it"}
+// Via is accepted for the scripts that follow the manual of release 0.7.
+var Via = Option{Name: "via", Kind: Switch, Help: "without effect: --csv always writes the credential of each read"}
+
+// AllTexts is an option of the compliance searches.
+var AllTexts = Option{Name: "all-texts", Kind: Flag, Query: true, Default: "true",
+	Help: "also list what is no message, such as topics and blocked texts"}
 
 var fileContents = Option{Name: "file-contents", Kind: Switch, Query: true,
 	Help: "also find the words in the contents of files, and show excerpts"}
@@ -89,7 +91,7 @@ func desk() []Verb {
 				"that the audit log has a query that may select it, but not its result, " +
 				"or that an erased message may have had the file.",
 			Options: query(id("id", "only of the message with this id, with all its versions and files"), Option{Name: "file", Value: "ID", Help: "only of the file with this id"},
-				since, until, csv, via,
+				since, until, csv, Via,
 				Option{Name: "skip", Kind: Number, Value: "N", Help: "leave out the first N rows"}, resultSize),
 			Columns: []Column{{"PERSON", "by"}, {"WAY", "way"}, {"FIRST", "first"}, {"LAST", "last"},
 				{"TIMES", "times"}, {"PERHAPS", "perhaps"}, {"PURPOSE", "purpose"}},
@@ -105,7 +107,7 @@ func desk() []Verb {
 						"refusals", "removals", "roles", "rooms", "supervision", "walls"},
 					Help: "only this; reads are also those of users. Imported messages are shown only with imports"},
 				since, until, id("before", "continue after the row with this offset, which is the first column"),
-				size, csv, via),
+				size, csv, Via),
 			Columns: []Column{{"OFFSET", "offset"}, {"AT", "at"}, {"BY", "by"}, {"WHAT", "what"}, {"MORE", "more"},
 				{"ROOM", "room_name"}, {"WHY", "why"}}},
 	}

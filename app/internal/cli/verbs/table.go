@@ -321,10 +321,9 @@ func categories() []Verb {
 			Min: 1, Max: 36_525,
 			Help: "with --what-if: the retention to assume, in days"}},
 		Done: "category {category}, up to {until}: {messages} messages in {rooms} rooms; " +
-			"a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed" + OrAReview +
-			" (event {offset})",
+			"a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed (event {offset})",
 		Foreseen: "what if: category {category}, up to {until}: {messages} messages in {rooms} rooms " +
-			"would be purged; a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed" + OrAReview})
+			"would be purged; a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed"})
 }
 
 func holds() []Verb {
@@ -332,7 +331,7 @@ func holds() []Verb {
 		{"SET-BY", "set_by"}, {"SET-AT", "set_at"}, {"RELEASED", "released"}, {"REASON", "reason"}}
 	all := [][]string{{"rooms", "categories"}, {"user_uri"}}
 	released := Option{Name: "released", Kind: Switch, Query: true, Help: "include released holds"}
-	ofUser := Option{Name: "user", Kind: Names, Split: true, Value: "PEOPLE", Query: true,
+	ofUser := Option{Name: "user", Kind: Names, Value: "PEOPLE", Query: true,
 		Help: "only the active holds that name one of these people, also through a group"}
 	return append([]Verb{
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
@@ -426,7 +425,7 @@ func directory() []Verb {
 		onGet: append(query(filter("only users with these words in their address or display name"),
 			Option{Name: "member-of", Value: "PRINCIPALS"}.only("direct and indirect members of these groups "+
 				"(their names), units (their distinguished names) or domains (domain:NAME)"),
-			Option{Name: "policy", Value: "NAMES", Split: true}.only("users with these policies; \"\" for none"),
+			Option{Name: "policy", Value: "NAMES"}.only("users with these policies; \"\" for none"),
 			Option{Name: "guests", Kind: Flag, Help: "only guests; --guests=false: only the others",
 				Columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"},
 					{"PASSWORD", "password_set"}, {"UNTIL", "guest_until"}}},
@@ -729,6 +728,3 @@ A bare NAME means admin:NAME if that administrator exists, or if there is no suc
   operator            keeps the pool running, but sees no content
   reviewer            reads and decides only the review items that are assigned to them
   user-administrator  manages accounts and groups, and decides who may chat`
-
-// OrAReview is a part of the answer to a purge that only pipes get, as in release 0.5. No count reveals a review.
-const OrAReview = " or a review"

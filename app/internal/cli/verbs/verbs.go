@@ -59,7 +59,7 @@ type Option struct {
 	Both     bool // an option of get that is also allowed if one object is named
 	Slow     bool // it may have to read all messages
 	Repeated bool // a Text that may be given several times; its values are joined with commas
-	Split    bool // lists of Names are split here, because a node of release 0.4 takes one for a name without matches
+	Split    bool // lists of Names are split here, because the node takes each value for one name
 
 	// Columns replace those of the verb if the option is given.
 	Columns []Column
@@ -67,7 +67,7 @@ type Option struct {
 	// Synonyms maps further accepted words to one of Values.
 	Synonyms map[string]string
 
-	// Fields is the name in a body for several Numbers. A single number is sent under Key, which all nodes know.
+	// Fields is the name in a body for several Numbers. A single number is sent under Key.
 	Fields string
 
 	Question, Done string // in place of the verb's, if the option makes it do something else; a Number has its question unless it is 0

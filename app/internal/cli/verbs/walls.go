@@ -83,7 +83,7 @@ func walls() []Verb {
 				"A row is a period in which somebody could read the room, or one way in\nwhich they did, " +
 				"with the first and the last time.",
 			Method: http.MethodGet, Path: "/rooms/{}/insiders", Right: roles.LogRead,
-			Options: query(since, until, csv, via, skip, resultSize),
+			Options: query(since, until, csv, Via, skip, resultSize),
 			Columns: []Column{{"NAME", "name"}, {"PERSON", "by"}, {"WHAT", "what"}, {"FROM", "from"}, {"TO", "to"},
 				{"TIMES", "times"}, {"PERHAPS", "perhaps"}, {"WHY", "why"}}},
 	}

@@ -99,8 +99,8 @@ func (q *request) describeQueued(waiting []*invitation) string {
 	text += "; parley keeps trying. See `parley user invitations` and `parley pool jobs`"
 	unlisted := len(slices.DeleteFunc(slices.Clone(waiting), func(v *invitation) bool { return v.isOwed }))
 	if unlisted > 0 {
-		text += fmt.Sprintf(". This node keeps %s only in its memory, because the account has a role or the upgrade "+
-			"is not finished. Such a mail is not listed, and is lost after a day or if the node restarts",
+		text += fmt.Sprintf(". This node keeps %s only in its memory, because the account has a role. "+
+			"Such a mail is not listed, and is lost after a day or if the node restarts",
 			plain.Count(unlisted, "invitation"))
 	}
 	return text

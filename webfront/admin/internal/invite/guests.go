@@ -31,9 +31,6 @@ func (q *request) readGuestTerms(in *adminapi.Invite) (err error) {
 		return chat.Refuse(chat.CodeInvalid, "guests need their mail addresses, a room and an end date")
 	}
 	st, terms := q.server.Pool.State(), new(guestTerms)
-	if err := st.CheckFormat(&event.UserCreated{Info: event.UserInfo{GuestUntil: 1}}); err != nil {
-		return err
-	}
 	if terms.until, err = objects.ParseTime("until", in.Until); err != nil {
 		return err
 	}

@@ -177,7 +177,7 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 		}
 	}
 	// The password link of an account with a role is made now, while its safeguards can look at the caller.
-	v.isOwed = q.byMail && st.Uses(event.Format07) && (v.toProvider || st.AdminRoles(person.User) == 0)
+	v.isOwed = q.byMail && (v.toProvider || st.AdminRoles(person.User) == 0)
 	switch {
 	case v.isOwed && !q.isQueuedAlready(st, v):
 		v.commands = append(v.commands, &chatcmd.OweInvitation{

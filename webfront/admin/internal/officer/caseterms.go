@@ -38,7 +38,7 @@ func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter st
 		return nil, chat.Refuse(chat.CodeInvalid, "in the filter, %v", mistake)
 	}
 	desk, search := a.Desk(), event.Query{Text: filter}
-	if err := core.ReadOperators(w, r, desk.State, &search); err != nil {
+	if err := core.ReadOperators(w, r, &search); err != nil {
 		return nil, err
 	}
 	query, err := desk.Compile(r.Context(), search)

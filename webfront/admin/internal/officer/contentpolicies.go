@@ -91,9 +91,6 @@ func (a *API) setContentPolicy(
 		if err != nil {
 			return err
 		}
-		if err := checkPolicyFormat(a.Pool.State(), &cmd.Info); err != nil {
-			return err
-		}
 		if err := a.setTerms(w, &cmd.Info, c); err != nil {
 			return err
 		}
@@ -109,21 +106,6 @@ func (a *API) setContentPolicy(
 		policy, _ := a.Pool.State().ContentPolicy(name)
 		return policy.Revision
 	}, change)
-}
-
-// checkPolicyFormat does not rely on the leader, because an older one does not know the options.
-func checkPolicyFormat(s *chat.State, info *event.ContentPolicyInfo) error {
-	if err := s.CheckFormat(&event.ContentPolicySet{}); err != nil {
-		return err
-	}
-	if err := s.CheckFormat(&event.ContentPolicySet{Info: *info}); err != nil {
-		options := "operators or exact case"
-		if info.Files {
-			options = "the checking of files"
-		}
-		return chat.Refuse(chat.CodeUnsupported, "cannot switch on %s yet: %s", options, chat.AsRefusal(err).Text)
-	}
-	return nil
 }
 
 // contentPolicyCommand applies a change, except for its terms, to the present definition of a policy.

@@ -27,7 +27,8 @@ func (a *API) deskRoutes() []core.Route {
 	size := core.Param{Name: core.ResultSize.Name, Kind: "integer", Doc: "0 to 500; default 25"}
 	since, until := core.Param{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, core.Param{Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}
 	asCSV := core.Param{Name: "csv", Kind: "boolean", Doc: "answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas"}
-	via := core.Param{Name: "via", Kind: "boolean", Doc: "with csv: add the column Via"}
+	// The command of release 0.7 sends it, and a node of that release needs it.
+	via := core.Param{Name: "via", Kind: "boolean", Doc: "without effect: a CSV file always has the column Via"}
 	id := func(name, doc string) core.Param { return core.Param{Name: name, Kind: "integer", Doc: doc} }
 	return []core.Route{
 		{Method: "GET", Path: "/rooms/{room}/file", Right: roles.MessageRead, Recorded: true, File: true, Handle: a.getFile,
@@ -295,18 +296,12 @@ func (a *API) activity(w http.ResponseWriter, r *http.Request) error {
 // maxTableRows is the maximum number of deeds in a file.
 const maxTableRows = 100_000
 
-// answerTable is answerPage for a CSV file. The last column, Via, is sent only on request, because scripts for
-// release 0.4 do not expect it. The console gets it without the parameter, which a node of 0.4 would refuse.
+// answerTable is answerPage for a CSV file.
 func (a *API) answerTable(
 	w http.ResponseWriter, r *http.Request, scope event.Disclosure, name string, rows [][]string,
 ) error {
 	if err := a.RecordListed(r, scope, nil); err != nil {
 		return err
-	}
-	if core.QueryOf(r).Get("via") != "true" && core.CallerOf(r).Credential.Type != event.CredentialConsole {
-		for i, row := range rows {
-			rows[i] = row[:len(row)-1]
-		}
 	}
 	return download.Table(w, name, rows)
 }

@@ -19,9 +19,6 @@ import (
 )
 
 func (a *API) retireFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.FeedRetire) error {
-	if err := a.Pool.State().CheckFormat(&event.FeedRetired{}); err != nil {
-		return err
-	}
 	until, err := objects.ParseTime("until", c.Until)
 	if err != nil {
 		return err

@@ -219,7 +219,7 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 		for _, o := range i.Options {
 			all[o.Name] = o.Value
 		}
-		if i.Adapter == "csv" && !exists && s.Uses(event.Format03) { // programs may rely on the cells of earlier feeds
+		if i.Adapter == "csv" && !exists { // the receiver of an existing feed may rely on its cells
 			all["guard"] = "true"
 		}
 		addFeedDefaults(all, *c.Options, i.Adapter, &fd, s.Uses(event.Format05), a.FeedOps.Mailbox)
@@ -264,9 +264,6 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 			}
 			cmd.From = event.Offset(n)
 		}
-	}
-	if err := s.CheckFormat(&event.FeedSet{Info: *i}); err != nil {
-		return nil, err
 	}
 	if a.FeedOps.Check != nil {
 		if err := a.FeedOps.Check(name, i, whatIf); err != nil {

@@ -48,9 +48,6 @@ func (a *API) getMatter(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) setHoldTerms(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.TermsChange) error {
-	if err := a.Pool.State().CheckFormat(&event.HoldTermsSet{}); err != nil { // a leader of 0.6 lacks the command
-		return err
-	}
 	if c.Terms == nil {
 		return chat.Refuse(chat.CodeInvalid, `terms is missing; to clear the terms, give ""`).InField("terms")
 	}
@@ -67,9 +64,6 @@ func (a *API) setHoldTerms(w http.ResponseWriter, r *http.Request, o chat.Origin
 
 func (a *API) setHoldMarks(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.MarksChange) error {
 	s := a.Pool.State()
-	if err := s.CheckFormat(&event.HoldMarksSet{}); err != nil { // a leader of 0.6 lacks the command
-		return err
-	}
 	if c.Mark == nil {
 		return chat.Refuse(chat.CodeInvalid, `mark is missing; give produce, withhold, or "" to unmark`).InField("mark")
 	}

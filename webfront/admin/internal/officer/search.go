@@ -54,7 +54,7 @@ func (a *API) searchRoutes() []core.Route {
 			{Name: "file", Doc: "in the place of id: the first message with this file"},
 			{Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size,
 			{Name: core.AllTexts.Name, Kind: "boolean",
-				Doc: "changes of the room's name, topic and description are entries, and not fields of the messages"},
+				Doc: "false: only messages. By default changes of the name, topic and description are entries too"},
 		},
 	}}
 }
@@ -70,7 +70,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
 	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
 		From: when.Since, To: when.Until}
-	v.Fail(core.ReadOperators(w, r, d.State, &q.Query))
+	v.Fail(core.ReadOperators(w, r, &q.Query))
 	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
 	var categories []event.CategoryID
 	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
@@ -109,21 +109,17 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	leftOut := a.LeftOut(r, audience, &scope, func(ctx context.Context, among recipients.Received) (int, bool, error) {
 		return d.FurtherHits(ctx, q, among)
 	})
-	withOthers := v.Get(core.AllTexts.Name) == "true"
 	var texts []desk.OtherText
-	var others []desk.SearchHit
-	if withOthers || q.Text != "" && q.After == 0 {
+	if core.WantsAllTexts(r) {
 		texts, err = a.OtherTexts(r.Context(), d, q.Rooms)
 		if err != nil {
 			return err
 		}
-		if others, err = d.Matching(r.Context(), q, byOthers, texts); err != nil {
+		others, err := d.Matching(r.Context(), q, byOthers, texts)
+		if err != nil {
 			return err
 		}
-	}
-	scope.Details = withOthers || len(others) > 0 // their number confirms that a name or topic has the words
-	if withOthers {
-		hits = hits.With(q, others, n)
+		hits, scope.Details = hits.With(q, others, n), true
 	}
 	if asCSV && hits.Total > n {
 		return chat.Refuse(chat.CodeTooLarge, "the file would have more than %d hits: choose a shorter period", n)
@@ -146,9 +142,6 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		found = "message"
 	}
 	core.AddWarnings(w, leftOut.Warnings(found)) // counts reveal something too, so they follow the record
-	if !withOthers {
-		core.WarnOfOtherTexts(w, len(others))
-	}
 	if err := core.WarnOfUnsearchedFiles(w, r, d, q, byOthers, texts); err != nil {
 		return err
 	}
@@ -194,11 +187,8 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	tellMoreOf(w, part)
-	if v.Get(core.AllTexts.Name) == "true" {
+	if core.WantsAllTexts(r) {
 		return answer.JSON(w, http.StatusOK, part.Entries())
-	}
-	if len(part.Messages) == 0 {
-		core.WarnOfOtherTexts(w, len(part.Entries()))
 	}
 	return answer.JSON(w, http.StatusOK, part.Messages)
 }

@@ -98,10 +98,6 @@ func (a *API) setSupervision(
 		if err != nil {
 			return err
 		}
-		// A leader of an earlier release does not know the command, or would drop a new setting.
-		if err := a.Pool.State().CheckFormat(&event.SupervisionSet{Info: cmd.Info}); err != nil {
-			return err
-		}
 		cmd.Seed = reviews.NewSeed(a.Vault)
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.getSupervision(w, r) })
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
@@ -16,39 +15,6 @@ const (
 )
 
 var tokenForAlice = fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9)
-
-func TestChoiceOfAnAccountWarns(t *testing.T) {
-	f := newFixture(t)
-	f.town()
-	warns := map[string]bool{"alice": true, "alice@contoso.test": false, "admin:bob": false, "x": false}
-	for name, want := range warns {
-		if got := f.warnings("PATCH", "/admins/"+name, giveAuditor); strings.Contains(got, "chat account") != want {
-			t.Errorf("%s: the warnings are %q", name, got)
-		}
-	}
-}
-
-// A script of release 0.3 gives a role to NAME, and then asks for a token. The token gets that role and no other.
-func TestTokenAfterARoleForANamesake(t *testing.T) {
-	f := newFixture(t)
-	f.town()
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["administrator"]}}`)
-	f.pool.Advance(time.Hour)
-	colleague := as(f.issue("otto", "administrator"))
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["operator"]}}`, colleague...)
-	want[adminapi.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
-
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
-	issued := f.do("POST", "/admin-tokens", tokenForAlice)
-	if got := issued.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "--roles-remove auditor`") {
-		t.Errorf("the warnings are %q", got)
-	}
-	script := want[adminapi.Admin](f, 200, "GET", "/admins/admin:alice", "")
-	account := want[adminapi.Admin](f, 200, "GET", "/admins/alice@contoso.test", "")
-	if fmt.Sprint(script.Roles) != "[auditor]" || script.Tokens != 1 || len(account.Roles) != 3 || account.Tokens != 0 {
-		t.Errorf("the script is %+v, and the account is %+v", script, account)
-	}
-}
 
 func TestBareNameMeansTheAccount(t *testing.T) {
 	f := newFixture(t)
@@ -75,7 +41,6 @@ func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
-	f.pool.Advance(time.Hour)
 	refusal := want[adminapi.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
 	for _, command := range []string{"parley admin set admin:alice --roles-add", "parley admin token new admin:alice"} {
 		if !strings.Contains(refusal.Detail, command) {
