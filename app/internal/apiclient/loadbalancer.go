@@ -2,13 +2,11 @@ package apiclient
 
 import (
 	"cmp"
-	"context"
 	"net"
 	"net/url"
 
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/admin/adminapi"
 )
 
 // LoadBalancer has the addresses at which users reach a pool through a host that is not one of its nodes.
@@ -55,28 +53,6 @@ func FindLoadBalancer(p *pooldir.Pool, server string) (*LoadBalancer, error) {
 		balancer.SIPS = net.JoinHostPort(host, portOf(sips))
 	}
 	return balancer, nil
-}
-
-// Balanced reports whether the client has only one address, and several nodes were seen to answer there.
-func (c *Client) Balanced(ctx context.Context) bool {
-	const probes = 10
-	if len(c.urls) != 1 {
-		return false
-	}
-	var first adminapi.NodeStatus
-	for range probes {
-		var answering adminapi.NodeStatus
-		c.http.CloseIdleConnections()
-		switch err := c.Do(ctx, Get(nil, "node"), &answering); {
-		case err != nil: // a balancer may refuse a request just after a node has restarted
-			continue
-		case first.Node == "":
-			first = answering
-		case first.Node != answering.Node:
-			return true
-		}
-	}
-	return false
 }
 
 func portOf(address string) string {

@@ -44,6 +44,7 @@ func AskInSteps(ctx context.Context, c *apiclient.Client, step func(string)) (f 
 			return nil
 		},
 		func() error { return f.askFeeds(ctx, c) },
+		func() error { return optional(c.Do(ctx, apiclient.Get(nil, "pool"), &f.Pool)) },
 		func() error { return optional(c.Do(ctx, apiclient.Get(nil, "upgrade"), &f.Upgrade)) },
 		func() error { return f.askWhatIsAllowed(ctx, c, seen) },
 	)

@@ -31,6 +31,7 @@ type Facts struct {
 	Feeds    []adminapi.FeedStatus
 	Backup   *Backup
 	Walls    []walls.Wall
+	Pool     adminapi.PoolInfo
 	Upgrade  *adminapi.Upgrade
 	Written  []event.NodeID // the nodes in the directory of the pool
 	// Outsiders has the own status of those among them that run, but take no part in the pool.

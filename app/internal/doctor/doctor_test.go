@@ -33,9 +33,10 @@ func TestExamine(t *testing.T) {
 	}{
 		"all is well": {func(*Facts) {}, ""},
 		"a node is too old": {func(f *Facts) { f.Nodes[1].Version, f.Machines[1].SpareVoters = "0.6.0", -1 },
-			"versions/n2/too old for a rolling upgrade: back up the pool, stop all nodes"},
+			"versions/n2/runs 0.6.0, which is too old for a rolling upgrade"},
+		"a pool that is not formed yet": {func(f *Facts) { f.Pool.Format = "0.2" }, ""},
 		"the data is too old": {func(f *Facts) {
-			f.Upgrade, f.Machines = &adminapi.Upgrade{Format: "0.6"}, nil
+			f.Pool, f.Machines = adminapi.PoolInfo{Formed: true, Format: "0.6"}, nil
 			f.Nodes[0].Problems = []string{"disk: full"}
 		}, "upgrade//format 0.6, which is too old\nhealth/n1/disk: full"},
 		"four voters": {func(f *Facts) {
