@@ -74,8 +74,8 @@ func (n *Node) reportReachesLeader() *bool {
 	return nil
 }
 
-// PeerReachesLeader returns what another node has said of its ReachesLeader. known is false if it is silent, has only
-// just lost its leader, or runs a release up to 0.6.
+// PeerReachesLeader returns what another node has said of its ReachesLeader. known is false if it is silent, or has
+// only just lost its leader.
 func (n *Node) PeerReachesLeader(id event.NodeID) (reaches, known bool) {
 	v := n.vouch
 	v.mu.Lock()

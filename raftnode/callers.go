@@ -10,7 +10,7 @@ import (
 
 // Each node reports in every exchange which nodes call it, and passes on the reports that it has received directly. So
 // the leader also learns of a node that it cannot reach. One hop is enough, because only a voter that reaches both
-// nodes can help. Releases up to 0.6 send their own reports, and pass none on.
+// nodes can help.
 
 // reportFresh is how long a report counts. It is shorter than vouchFresh, so the report of a node that has ended
 // expires before other nodes miss its calls, and its links never look broken.

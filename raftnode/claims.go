@@ -17,7 +17,7 @@ func (v *vouching) claim() suffrage.Claim {
 	n := v.node
 	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Site: n.cfg.Site, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
 		Out: v.row.Out, Cut: v.row.Cut, Formation: v.row.Formation, Dispute: v.row.Dispute, Contradicts: v.row.Contradicts, Doubted: v.doubted, Leads: n.leading(), Rally: v.rally,
-		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Recovered.Index > 0}
+		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered}
 	c.Order = v.order
 	c.Term, _ = n.stable.GetUint64([]byte(store.TermKey)) // 0 if there is none; damage ends the node elsewhere
 	if v.row.Idle {
@@ -45,7 +45,7 @@ func (v *vouching) claim() suffrage.Claim {
 	}
 	c.Pool, c.Born = v.pool, v.born
 	c.LeftOut = v.leftOut()
-	c.Lineage = new(v.ownLineage()) // after the ends of the log, so that it has all recoveries up to them
+	c.Lineage = v.ownLineage() // after the ends of the log, so that it has all recoveries up to them
 	if c.LeftOut != nil {
 		c.Leads, c.Votes = false, false
 	}
@@ -230,16 +230,14 @@ func (v *vouching) hear(from event.NodeID, h suffrage.Heard) {
 	defer v.mu.Unlock()
 	before := v.heard[from]
 	switch {
-	case h.Old || !h.Claim.Empty():
+	case !h.Claim.Empty():
 		v.noteGone(from, false)
 	case before.Claim.Process != "" && before.Claim.Process != h.Claim.Process && time.Since(before.at) < vouchFresh:
 		v.noteGone(from, true) // it has started again with an empty disk before it was missed
 	}
 	v.heard[from] = heard{h, time.Now()}
-	if !h.Old {
-		v.bar(h.Claim, h.Verdict.Differs, h.Claim.Mark.Index >= v.node.cfg.Log.Head().Index)
-	}
-	if v.plan != nil && !h.Old {
+	v.bar(h.Claim, h.Verdict.Differs, h.Claim.Mark.Index >= v.node.cfg.Log.Head().Index)
+	if v.plan != nil {
 		v.plan.heard[from] = v.heard[from]
 	}
 	if v.alone() { // the other node is no member: it does not judge this one

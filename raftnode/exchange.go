@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"syscall"
 	"time"
 
@@ -237,9 +236,7 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 	conn, err := v.node.dial(dial, to, addr, ProtocolVouch)
 	defer func() { v.noteCertificate(to, err) }()
 	if err != nil {
-		if lacksProtocol(err) { // an older version, which does not know this protocol
-			v.hear(to, suffrage.Heard{Old: true})
-		} else if refused := errors.Is(err, syscall.ECONNREFUSED); refused || ctx.Err() == nil {
+		if refused := errors.Is(err, syscall.ECONNREFUSED); refused || ctx.Err() == nil {
 			v.mu.Lock()
 			v.noteGone(to, refused) // otherwise it may still run, but be unreachable from here
 			v.mu.Unlock()
@@ -285,7 +282,3 @@ func (v *vouching) pause(ctx context.Context) {
 	case <-ctx.Done():
 	}
 }
-
-// lacksProtocol reports whether the other side of a TLS handshake knows none of the offered protocols. Package tls does
-// not export the type of alerts over TCP.
-func lacksProtocol(err error) bool { return strings.Contains(err.Error(), "no application protocol") }

@@ -54,7 +54,7 @@ const (
 	dialTimeout     = 3 * time.Second
 )
 
-// Status of a request. Nodes of the first version send 0, and do not know that refusals have to be confirmed.
+// Status of a request.
 const (
 	statusFollows = 1
 	statusResume  = 2 // the caller has read all refusals because of a full queue

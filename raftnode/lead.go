@@ -90,7 +90,7 @@ func (n *Node) awaitClocks(ctx context.Context) bool {
 }
 
 // hearsMajority reports whether a majority of the voters, with this node, has answered lately. An answer has the clock
-// of its node, unless that runs a version without the comparison.
+// of its node.
 func (v *vouching) hearsMajority() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()

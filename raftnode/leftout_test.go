@@ -370,8 +370,8 @@ func TestUpgradeEndsADisputeWithALeftOutNode(t *testing.T) {
 	}
 }
 
-// The leader of an old pool runs release 0.6, so it never learns of the recovery, and passes a dispute on.
-func TestLeftOutNodeOfAnEarlierRelease(t *testing.T) {
+// The leader of an old pool has not learned of the recovery yet, and passes a dispute on.
+func TestLeftOutLeaderThatLacksNewsOfTheRecovery(t *testing.T) {
 	afterFailover(t, func(t *testing.T, f failover) {
 		n1 := f.nodes["n1"]
 		must(t, n1.AddStandby(t.Context(), "n2", "n2"))
@@ -382,8 +382,8 @@ func TestLeftOutNodeOfAnEarlierRelease(t *testing.T) {
 			Pool: mine.Pool, Contradicts: map[event.NodeID]string{"n1": mine.Disk.ID},
 			Dispute: &suffrage.Dispute{Node: "n1", Disk: mine.Disk.ID, With: "n2", Why: "other events"}}
 		answer := n1.vouch.answer(exchange{Claim: claim}, new(*process))
-		if answer.Verdict.Differs == "" || !answer.Claim.Joined {
-			t.Errorf("release 0.6 does not stop at %+v", answer)
+		if answer.Verdict.Differs == "" {
+			t.Errorf("the answer does not say that the logs differ: %+v", answer)
 		}
 		if n1.Admits("n2") || n1.vouch.mayOpenStream("n2", true) || n1.vouch.mayOpenStream("n2", false) {
 			t.Error("n1 exchanges entries with n2")

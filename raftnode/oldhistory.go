@@ -55,7 +55,7 @@ func (n *Node) NoteOwnOldHistory(tail suffrage.Tail) {
 // noteOldHistoryOf notes the claim of a left-out node whose log differs. The caller has locked mu.
 func (v *vouching) noteOldHistoryOf(c suffrage.Claim, state suffrage.LeftOut) {
 	own := v.ownLineage()
-	recovery, _ := lineage.LeavesOut(own, lineage.Of(own, c))
+	recovery, _ := lineage.LeavesOut(own, c.Lineage)
 	h := OldHistory{Node: c.Node, Tail: state.Tail}
 	if !state.Counted || h.Recovery != recovery.Position {
 		h.Tail, h.Guessed = suffrage.Tail{Recovery: recovery.Position, End: c.Written, Holds: true}, true

@@ -47,7 +47,7 @@ func (n *Node) Presence() (out []Presence, settled bool) {
 		if p.ID == n.cfg.ID {
 			p.Answers, p.Votes = true, own
 		} else if h, ok := v.heard[p.ID]; ok && time.Since(h.at) < vouchFresh {
-			p.Answers, p.Votes = true, p.Voter && (h.Old || h.Claim.Earned)
+			p.Answers, p.Votes = true, p.Voter && h.Claim.Earned
 			p.Returns = !p.Voter && h.Claim.Lost && !h.Claim.Earned
 		}
 		p.Certificate = v.untrusted[p.ID]
@@ -131,7 +131,7 @@ func (v *vouching) claims() (mine suffrage.Claim, others []suffrage.Claim) {
 		}
 	}
 	for id, h := range v.heard {
-		if !h.Old && time.Since(h.at) < vouchFresh {
+		if time.Since(h.at) < vouchFresh {
 			all[id] = h.Claim
 		}
 	}
@@ -158,7 +158,7 @@ func (n *Node) Forming() []event.NodeID {
 	defer n.vouch.mu.Unlock()
 	view := n.vouch.view()
 	for _, h := range view.Heard {
-		if h.Old || !h.Claim.Empty() {
+		if !h.Claim.Empty() {
 			return nil
 		}
 	}

@@ -203,31 +203,21 @@ func (v *vouching) unadded() string {
 // will accept the next membership that gives it one.
 func (v *vouching) ready(id event.NodeID) bool {
 	c, ok := v.claimOf(id)
-	if !ok {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		return v.heard[id].Old
-	}
-	return c.Earned || c.Out > 0
+	return ok && (c.Earned || c.Out > 0)
 }
 
 // mayLead reports whether another node has earned its vote, as far as this node knows.
 func (v *vouching) mayLead(id event.NodeID) bool {
 	c, ok := v.claimOf(id)
-	if !ok {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		return v.heard[id].Old
-	}
-	return c.Earned
+	return ok && c.Earned
 }
 
-// claimOf returns the claim of a node, if it is recent and the node's version sends claims.
+// claimOf returns the claim of a node, if it is recent.
 func (v *vouching) claimOf(id event.NodeID) (suffrage.Claim, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	h, ok := v.heard[id]
-	return h.Claim, ok && !h.Old && time.Since(h.at) < vouchFresh
+	return h.Claim, ok && time.Since(h.at) < vouchFresh
 }
 
 // found writes the first entry of a new pool on a running node. If another founder was faster, nothing is left to do:

@@ -38,17 +38,12 @@ type recoveryPlan struct {
 	heard map[event.NodeID]heard // the last claim of each node that answers or calls
 }
 
-// Recover tells a stopped node to continue the pool with the voters r.Kept. members are all members of the pool. The log of
-// the node must have everything that the logs of the voters have. l is open for writing.
+// RecoverWithSurvivors tells a stopped node to continue the pool with the voters r.Kept, and with further survivors as
+// standbys. members are all members of the pool. The log of the node must have everything that the logs of the voters
+// and survivors have. l is open for writing. If expires is not zero, the node must start before that time.
 //
-// The node does it when it starts, unless another node shows that the pool goes on: see recoverPool. Until then nothing is
-// changed but a row that says so. The pool records r as soon as it has a leader.
-func Recover(dir string, l *log.Log, members []Server, r event.PoolRecovered) (err error) {
-	return RecoverWithSurvivors(dir, l, members, r, nil, time.Time{})
-}
-
-// RecoverWithSurvivors is Recover for a pool that keeps further survivors as standbys. Their logs must not be longer.
-// If expires is not zero, the node must start before that time.
+// The node does it when it starts, unless another node shows that the pool goes on: see recoverPool. Until then nothing
+// is changed but a row that says so. The pool records r as soon as it has a leader.
 func RecoverWithSurvivors(
 	dir string, l *log.Log, members []Server, r event.PoolRecovered, survivors []event.NodeID, expires time.Time,
 ) (err error) {
@@ -60,7 +55,7 @@ func RecoverWithSurvivors(
 	return storePlan(l, inner, recoveryPlan{Members: members, Event: r, Survivors: survivors, Expires: expires})
 }
 
-// RecoverStable is Recover for a node with another store than raft.db (Config.Stable).
+// RecoverStable is RecoverWithSurvivors for a node with another store than raft.db (Config.Stable).
 func RecoverStable(l *log.Log, inner raft.StableStore, members []Server, r event.PoolRecovered) error {
 	return storePlan(l, inner, recoveryPlan{Members: members, Event: r})
 }

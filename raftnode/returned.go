@@ -118,13 +118,11 @@ func withoutOldPool(c suffrage.Claim) suffrage.Claim {
 	return c
 }
 
-// answerIgnored answers a claim that is not judged. The verdict has what makes release 0.6 give way.
+// answerIgnored answers a claim that is not judged.
 func (v *vouching) answerIgnored(s screened) exchange {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	mine := v.claim()
-	removed := mine.Leads && v.outside(s.claim.Node)
-	return exchange{Claim: mine, Verdict: &suffrage.Verdict{Unjudged: true, Differs: s.differs, Removed: removed}}
+	return exchange{Claim: v.claim(), Verdict: &suffrage.Verdict{Unjudged: true, Differs: s.differs}}
 }
 
 // screenVerdict returns the part of another node's verdict that counts. ok is false if that node has not judged.
@@ -134,8 +132,7 @@ func (v *vouching) screenVerdict(from screened, verdict suffrage.Verdict) (_ suf
 	if from.leftOut {
 		return suffrage.Verdict{}, !from.ignored
 	}
-	if verdict.Differs != "" && v.leftOut() != nil &&
-		lineage.Includes(v.chosenLineage(), lineage.Of(v.chosenLineage(), from.claim)) {
+	if verdict.Differs != "" && v.leftOut() != nil && lineage.Includes(v.chosenLineage(), from.claim.Lineage) {
 		v.fence()
 	}
 	return verdict, !from.ignored && !verdict.Unjudged && !v.leftOut().Differs()
@@ -159,7 +156,7 @@ func (v *vouching) mayExchange(id event.NodeID, incoming, isNew bool) bool {
 	}
 	peer, known := v.latest[id]
 	if !known {
-		return v.heard[id].Old
+		return false
 	}
 	state := v.stateOf(peer)
 	if state == nil {
@@ -226,13 +223,13 @@ func (v *vouching) blamesLeftOut(d *suffrage.Dispute) bool {
 		if peer, known := v.latest[id]; known && peer.claim.Disk.ID == disk {
 			return v.stateOf(peer) != nil
 		}
-		// Release 0.6 also disputed with left-out nodes, and they may be off by now. If this guess is wrong, the
-		// dispute begins again when the two nodes meet.
+		// Releases up to 0.6 also stored disputes with left-out nodes, which may be off by now. If this guess is wrong,
+		// the dispute begins again when the two nodes meet.
 		if d.Screened {
 			return false
 		}
 		if record := v.past[id]; record.Disk.ID == disk {
-			return lineage.Assess(chosen, suffrage.Claim{Last: record.Last}, false) != nil
+			return lineage.LeavesOutLogEndingAt(chosen, record.Last)
 		}
 		return outside || slices.Contains(v.row.Unproven, id)
 	}

@@ -31,7 +31,7 @@ func (n *Node) Admits(id event.NodeID) bool {
 		return true
 	}
 	for other := range known {
-		if h := v.heard[other]; time.Since(h.at) < vouchFresh && (h.Old || slices.Contains(v.lists[other], id)) {
+		if h := v.heard[other]; time.Since(h.at) < vouchFresh && slices.Contains(v.lists[other], id) {
 			return true
 		}
 	}

@@ -88,9 +88,8 @@ type Claim struct {
 	Recovers bool `json:"recovers,omitempty"`
 	// Recovered is the entry by which the node has continued the pool without others.
 	Recovered Position `json:"recovered,omitzero"`
-	Joined    bool     `json:"joined,omitempty"` // tells release 0.6 that the recovered node does not give way
 
-	Lineage *Lineage `json:"lineage,omitempty"`  // of the node's log; nil: it runs release 0.6 or an earlier one
+	Lineage Lineage  `json:"lineage"`            // of the node's log
 	LeftOut *LeftOut `json:"left_out,omitempty"` // nil: the node knows of no recovery that its log lacks
 
 	Votes     bool                    `json:"votes,omitempty"` // others have confirmed the vote of the node
@@ -110,12 +109,12 @@ type Dispute struct {
 	Node event.NodeID `json:"node"`
 	Disk string       `json:"disk"` // of that node
 	Why  string       `json:"why"`
-	// With is the node that noticed it, and has the other events. Older versions do not tell.
+	// With is the node that noticed it, and has the other events. Disputes that early releases stored lack it.
 	With     event.NodeID `json:"with,omitempty"`
 	WithDisk string       `json:"with_disk,omitempty"`
 	// Outside says that the node was not a member, so removing it from the pool does not decide which log is right.
 	Outside bool `json:"outside,omitempty"`
-	// Screened says that no recovery had left out one of the two nodes. Release 0.6 does not check that.
+	// Screened says that no recovery had left out one of the two nodes. Disputes stored before release 0.7 lack it.
 	Screened bool `json:"screened,omitempty"`
 }
 

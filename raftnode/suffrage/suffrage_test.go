@@ -103,7 +103,6 @@ func TestConfirmed(t *testing.T) {
 		"nobody":                       {3, func(v *View) { clear(v.Heard) }, false},
 		"four need two others":         {4, func(v *View) { delete(v.Heard, "n2"); delete(v.Heard, "n3") }, false},
 		"not earned":                   {3, func(v *View) { v.Self.Earned = false }, false},
-		"an older version counts":      {3, func(v *View) { v.Heard = map[event.NodeID]Heard{"n2": {Old: true}} }, true},
 		"one objects": {3, func(v *View) {
 			h := v.Heard["n3"]
 			h.Verdict.Behind = "it lacks entries"
@@ -215,8 +214,7 @@ func TestRally(t *testing.T) {
 			h.Claim.Known = at(5, 1)
 			v.Heard["n4"] = h
 		}, 0},
-		"an older copy has more":    {4, func(v *View) { bare(v, "n2", "n3"); h := v.Heard["n2"]; h.Claim.Last = at(4, 60); v.Heard["n2"] = h }, 0},
-		"an older version is there": {3, func(v *View) { bare(v, "n2"); v.Heard["n3"] = Heard{Old: true} }, 0},
+		"an older copy has more": {4, func(v *View) { bare(v, "n2", "n3"); h := v.Heard["n2"]; h.Claim.Last = at(4, 60); v.Heard["n2"] = h }, 0},
 	} {
 		v := pool(c.voters)
 		c.change(&v)

@@ -12,7 +12,6 @@ import (
 type Heard struct {
 	Claim   Claim
 	Verdict Verdict // on the claim of the node that asked
-	Old     bool    // it runs an older version, which sends no claims
 }
 
 // View is everything that a node uses to decide about its vote.
@@ -41,7 +40,7 @@ func (v View) Confirmed() bool {
 	for _, id := range others {
 		h, ok := v.Heard[id]
 		switch {
-		case ok && !h.Old && !h.Verdict.Fine():
+		case ok && !h.Verdict.Fine():
 			return false
 		case ok:
 			fine++
@@ -72,7 +71,7 @@ func (v View) Formation() map[event.NodeID]string {
 			continue
 		}
 		h, ok := v.Heard[id]
-		if !ok || h.Old {
+		if !ok {
 			return nil
 		}
 		if !h.Claim.Empty() || !slices.Equal(h.Claim.Founders, founders) || !h.Verdict.Fine() {
@@ -86,7 +85,7 @@ func (v View) Formation() map[event.NodeID]string {
 // poolExists reports whether any node has a log or remembers one.
 func (v View) poolExists() bool {
 	for _, h := range v.Heard {
-		if h.Old || !h.Claim.Empty() || h.Claim.Known.Index > 0 {
+		if !h.Claim.Empty() || h.Claim.Known.Index > 0 {
 			return true
 		}
 	}
@@ -131,7 +130,7 @@ func (v View) Rally() *Rally {
 	furthest, earned := v.Self.Known, 1
 	for _, id := range v.others() {
 		h, ok := v.Heard[id]
-		if !ok || h.Old || h.Claim.Leads || !h.Verdict.Fine() {
+		if !ok || h.Claim.Leads || !h.Verdict.Fine() {
 			return nil
 		}
 		r.Floor = max(r.Floor, h.Claim.Term)
@@ -158,9 +157,7 @@ func (v View) Rally() *Rally {
 func (v View) Stranded() (lost []event.NodeID) {
 	claims := map[event.NodeID]Claim{v.Self.Node: v.Self}
 	for id, h := range v.Heard {
-		if !h.Old {
-			claims[id] = h.Claim
-		}
+		claims[id] = h.Claim
 	}
 	rally := v.Rally() != nil
 	pool := false // a pool exists: a node has its log or had it
@@ -176,19 +173,6 @@ func (v View) Stranded() (lost []event.NodeID) {
 		return nil
 	}
 	return lost
-}
-
-// GoesOn reports whether a majority of the voters runs and votes without a node.
-//
-// Deprecated: a recovered node no longer gives way to its old pool, so nothing asks this.
-func (v View) GoesOn(without event.NodeID) bool {
-	votes := 0
-	for _, id := range v.Voters {
-		if id != without && (id == v.Self.Node && v.Self.Votes || v.Heard[id].Claim.Votes) {
-			votes++
-		}
-	}
-	return votes > len(v.Voters)/2
 }
 
 // Revived returns why this node must not continue the pool alone, although the operator has ordered it: the pool goes on, or can do so,

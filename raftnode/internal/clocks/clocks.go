@@ -42,11 +42,8 @@ func New(own func() event.Time, maxAge time.Duration) *Clocks {
 	return &Clocks{Own: own, maxAge: maxAge, read: map[event.NodeID]reading{}}
 }
 
-// Learn notes the clock of a node that has answered a question. Nodes of older versions do not send theirs.
+// Learn notes the clock of a node that has answered a question.
 func (c *Clocks) Learn(of event.NodeID, clock event.Time, asked time.Time) {
-	if clock == 0 {
-		return
-	}
 	slack := time.Since(asked) / 2
 	c.mu.Lock()
 	defer c.mu.Unlock()

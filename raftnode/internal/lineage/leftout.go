@@ -39,28 +39,18 @@ func LeavesOut(l, other suffrage.Lineage) (first suffrage.Recovery, ok bool) {
 	return lacked[0], true
 }
 
-// Of returns the lineage of the node that made a claim. Release 0.6 does not send it. Then the ends of the node's log
-// show which recoveries of l it has, because a recovery skips many terms.
-func Of(l suffrage.Lineage, c suffrage.Claim) suffrage.Lineage {
-	if c.Lineage != nil {
-		return *c.Lineage
-	}
-	theirs := suffrage.Lineage{Pool: c.Pool}
+// LeavesOutLogEndingAt is LeavesOut for a log of which only the last entry is known. That entry shows which recoveries
+// of l the log has, because a recovery skips many terms.
+func LeavesOutLogEndingAt(l suffrage.Lineage, last suffrage.Position) bool {
+	var theirs suffrage.Lineage
 	for _, r := range l.Recoveries {
-		if !mayBeIn(r, c.Last) || c.Mark.Index >= r.Index && c.Mark.Term < r.Term {
+		if last.Index < r.Index || last.Term < r.Term {
 			break
 		}
 		theirs.Recoveries = append(theirs.Recoveries, r)
 	}
-	isOwn := func(r suffrage.Recovery) bool { return r.Position == c.Recovered }
-	if c.Recovered.Index > 0 && !slices.ContainsFunc(l.Recoveries, isOwn) {
-		theirs.Recoveries = append(theirs.Recoveries, suffrage.Recovery{Position: c.Recovered})
-	}
-	return theirs
-}
-
-func mayBeIn(r suffrage.Recovery, last suffrage.Position) bool {
-	return last.Index >= r.Index && last.Term >= r.Term
+	_, lacks := LeavesOut(l, theirs)
+	return lacks
 }
 
 // Holdings says how many messages only the node has, as the object of "holds".
@@ -79,12 +69,9 @@ func Holdings(l suffrage.LeftOut) string {
 // Learn returns what a node with the lineage own knows after the claim of another node. It returns l, which may be nil,
 // if the claim has no news. Of two rival recoveries, the one counts whose pool the node has heard last.
 func Learn(l *suffrage.LeftOut, own suffrage.Lineage, c suffrage.Claim) *suffrage.LeftOut {
-	var told suffrage.Lineage
-	switch {
-	case c.LeftOut != nil:
+	told := c.Lineage
+	if c.LeftOut != nil {
 		told = c.LeftOut.Lineage
-	case c.Lineage != nil:
-		told = *c.Lineage
 	}
 	direct := c.LeftOut == nil
 	if _, lacks := LeavesOut(told, own); !lacks {
@@ -117,15 +104,15 @@ func EndsWithRecovery(l suffrage.Lineage) bool {
 // Assess returns nil unless a recovery of l has left out the node of a claim. Otherwise it returns what is known about
 // that node's log. contradicts says that its committed events were found to differ.
 func Assess(l suffrage.Lineage, c suffrage.Claim, contradicts bool) *suffrage.LeftOut {
-	recovery, lacks := LeavesOut(l, Of(l, c))
+	recovery, lacks := LeavesOut(l, c.Lineage)
 	if !lacks {
 		return nil
 	}
 	state := suffrage.LeftOut{Lineage: l}
 	switch told := c.LeftOut; {
-	case told != nil && shared(told.Lineage, l) > len(Of(l, c).Recoveries): // it has compared the logs
+	case told != nil && shared(told.Lineage, l) > len(c.Lineage.Recoveries): // it has compared the logs
 		state = *told
-	case c.Last.Index == 0, c.Lineage == nil && !c.Leads: // release 0.6 compares nothing itself
+	case c.Last.Index == 0:
 		state.Fit = suffrage.FitAgrees
 	}
 	contradicts = contradicts || c.Mark.Index >= recovery.Index && c.Mark.Term < recovery.Term
