@@ -46,7 +46,7 @@ type Wanted struct {
 func (s *Search) Wanted() Wanted { return Wanted{s.messages.kind.version, s.messagesRun.Offset()} }
 
 // Release ends Options.Hold.
-func (s *Search) Release() { (*s.release)() }
+func (s *Search) Release() { s.release() }
 
 // held is a log whose first event wakes nobody until it is released.
 type held struct {

@@ -62,7 +62,7 @@ type Search struct {
 	files                 *index
 	filesRun              *projections.Runner
 	within                time.Duration
-	release               *context.CancelFunc // a pointer, because Search is comparable since 0.2
+	release               context.CancelFunc
 }
 
 // New opens the indexes in dir, creates missing ones, and follows the log until ctx ends or Close is called.
@@ -93,7 +93,7 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 		release()
 	}
 	return &Search{
-		src: src, rooms: rooms, messages: messages, files: files, within: o.Within, release: &release,
+		src: src, rooms: rooms, messages: messages, files: files, within: o.Within, release: release,
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName,
 			Logger: o.Logger, ReuseRuns: true}),
 		messagesRun: projections.Follow(ctx, held{src, released.Done()}, messages, projections.RunnerOptions{AfterImports: true,

@@ -205,6 +205,9 @@ func (t Timeline) Missed(room *chat.Room, id uint64) (Span, error) {
 	return in, err
 }
 
+// Range is a range of message ids, both ends included.
+type Range struct{ First, Last uint64 }
+
 // Ranges returns the fewest ranges of ids that have the messages at some places and no others, ascending. None has more than
 // width ids.
 func (t Timeline) Ranges(room event.RoomID, places []Place, width uint64) (out []Range, err error) {
@@ -283,3 +286,6 @@ func (t Timeline) Read(ctx context.Context, read func(ctx context.Context, room 
 		}
 	}
 }
+
+// OrderName is the name of a projection of release 0.2, which is now a part of the history.
+const OrderName = "order"

@@ -73,8 +73,8 @@ type Mentions struct {
 
 	mu       panics.RWMutex
 	accounts addresses.Book
-	guests   addresses.Book            // those of the accounts that are guests
-	groups   *map[event.GroupID]string // their names; a pointer, because Mentions of version 0.2 is comparable
+	guests   addresses.Book           // those of the accounts that are guests
+	groups   map[event.GroupID]string // their names
 	domain   string
 	allFrom  event.Offset // see addresses.Book.WithAllFrom
 	at       event.Offset // of the last event that they know
@@ -88,7 +88,7 @@ var (
 
 // New returns a projection without rows, for a projections.Store to run.
 func New() *Mentions {
-	m := &Mentions{accounts: addresses.New(), guests: addresses.New(), groups: &map[event.GroupID]string{}}
+	m := &Mentions{accounts: addresses.New(), guests: addresses.New(), groups: map[event.GroupID]string{}}
 	m.calls.Store(newCalls())
 	return m
 }
@@ -123,7 +123,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.accounts, m.guests, m.groups, m.domain, m.at = accounts, guests, &groups, string(domain), at
+	m.accounts, m.guests, m.groups, m.domain, m.at = accounts, guests, groups, string(domain), at
 	m.allFrom = 0
 	if hasAll {
 		m.allFrom = event.Offset(binary.BigEndian.Uint64(allFrom))
@@ -158,11 +158,11 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 		return w.Set(key(user), []byte(value))
 	}
 	group := func(id event.GroupID, name string) error {
-		if (*m.groups)[id] == name {
+		if m.groups[id] == name {
 			return nil
 		}
-		m.accounts.SetGroup(id, e.Offset, (*m.groups)[id], name)
-		(*m.groups)[id] = name
+		m.accounts.SetGroup(id, e.Offset, m.groups[id], name)
+		m.groups[id] = name
 		return w.Set(key(event.GroupPrincipal(id)), []byte(name))
 	}
 	switch v := e.Event.(type) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -14,29 +13,6 @@ import (
 	"parley/projections"
 	"parley/projections/projectionstest"
 )
-
-func TestIn(t *testing.T) {
-	for text, want := range map[string][]string{
-		"":                             nil,
-		"hello":                        nil,
-		"@alice":                       {"alice"},
-		"Thanks, @Alice. And @bob!":    {"alice", "bob"},
-		"(@alice) @ALICE":              {"alice"},
-		"@alice@contoso.test, look":    {"alice@contoso.test"},
-		"mail alice@contoso.test":      nil,
-		"a@b@c":                        nil,
-		"@ alice":                      nil,
-		"@jürgen.müller-lüdenscheidt.": {"jürgen.müller-lüdenscheidt"},
-		"@ju\u0308rgen":                {"jürgen"},
-	} {
-		if got := In(text); !slices.Equal(got, want) {
-			t.Errorf("%q: %q, want %q", text, got, want)
-		}
-	}
-	if n := len(In(strings.Repeat("@a ", 1000))); n != 1 {
-		t.Errorf("%d names", n)
-	}
-}
 
 func TestMentions(t *testing.T) {
 	l := projectionstest.NewLog(t)

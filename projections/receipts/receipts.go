@@ -52,7 +52,7 @@ func categoryKey(room event.RoomID) []byte { return append(rowKey(0), room...) }
 func categoryOf(w projections.Writer, room event.RoomID) (category event.CategoryID, err error) {
 	rows, ok := w.(projections.ReadWriter)
 	if !ok {
-		return "", nil // a program may pass its own Writer, which earlier releases accepted
+		return "", errors.New("internal error: the list of receipts needs a projections.ReadWriter")
 	}
 	key := categoryKey(room)
 	err = rows.Scan(key, append(key, 0), func(_, value []byte) bool {

@@ -46,10 +46,3 @@ func (a Answer) NewlyDisplayed() (runs []event.MessageRange) {
 	}
 	return runs
 }
-
-// ReadByAnswer is Answer.Read for a sign-in that has shown all acknowledged messages after the counted ones. Programs
-// of release 0.6 can reach it.
-func (p Position) ReadByAnswer(readBefore, answer uint64) (read uint64, seen []uint64) {
-	acknowledged := []event.MessageRange{{First: p.Counted + 1, Last: max(p.Next, 1) - 1}}
-	return Answer{Message: answer, ReadBefore: readBefore, Displayed: acknowledged}.Read()
-}

@@ -66,20 +66,6 @@ func TestAnswerReadsOnlyWhatWasDisplayed(t *testing.T) {
 	}
 }
 
-func TestReadByAnswer(t *testing.T) {
-	for position, want := range map[Position]string{
-		{Next: 20}:            "8 [8]",
-		{Next: 5}:             "4 [8]",
-		{}:                    "2 [8]",
-		{Next: 8, Counted: 2}: "8 [8]",
-		{Next: 7, Counted: 4}: "2 [5 6 8]",
-	} {
-		if got := fmt.Sprint(position.ReadByAnswer(2, 8)); got != want {
-			t.Errorf("%+v: %s, want %s", position, got, want)
-		}
-	}
-}
-
 const desk, laptop Device = 1, 2
 
 func present(Device) bool { return true }

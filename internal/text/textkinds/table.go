@@ -145,14 +145,14 @@ var (
 	Matches = declare(Kind{
 		Name:   "policy matches",
 		Fields: Fields{event.KindContentMatched: "Matches"},
-		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched, RevealedBy: []event.Kind{event.KindMessagesShown},
+		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Policies = declare(Kind{
 		Name:   "content policies",
 		Fields: Fields{event.KindContentPolicySet: "Policy Info", event.KindContentPolicyRemoved: "Policy"},
 		Owner:  Organisation, SeenBy: Auditors, Searched: NotSearched,
-		Erased: Never, Stays: ofOrganisation, RevealedBy: []event.Kind{event.KindGroupsClaimed},
+		Erased: Never, Stays: ofOrganisation,
 	})
 	Notes = declare(Kind{
 		Name:   "review notes",

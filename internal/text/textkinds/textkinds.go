@@ -24,9 +24,6 @@ type Kind struct {
 	// InCulled says that an export by terms or with withheld messages has the text, because it is a name or a part of a
 	// produced message. All other texts could quote a message that the export lacks.
 	InCulled bool
-	// QuotesRooms and RevealedBy remain for programs of release 0.6. Exports follow event.KindTraits.Reveals instead.
-	QuotesRooms bool         // the text is outside rooms, and can name or quote any room
-	RevealedBy  []event.Kind // further events from which a reader can infer the text
 
 	Held    bool // legal holds and minimum retention delay its erasure
 	Erased  Erasure

@@ -118,21 +118,3 @@ func TestTextsOfAnEvent(t *testing.T) {
 		}
 	}
 }
-
-func TestOwners(t *testing.T) {
-	for _, c := range []struct {
-		kind  *Kind
-		event event.Event
-		want  event.Principal
-	}{
-		{Messages, &event.Posted{}, "actor"},
-		{Messages, &event.MessageImported{Author: "author"}, "author"},
-		{Identities, &event.UserChanged{User: "account"}, "account"},
-		{Reports, &event.MessageReported{Report: event.Report{Reporter: "reporter"}}, "reporter"},
-		{Reasons, &event.ReasonGiven{}, ""},
-	} {
-		if got, _ := c.kind.OwnerOf(&event.Envelope{Meta: event.Meta{By: "actor"}, Event: c.event}); got != c.want {
-			t.Errorf("%s in %s belong to %q, want %q", c.kind.Name, c.event.Kind(), got, c.want)
-		}
-	}
-}

@@ -32,28 +32,6 @@ func Of(e *event.Envelope) iter.Seq[Text] {
 	}
 }
 
-// OwnerOf returns whose text of this kind an event has, and the time at which the address was theirs. The address is
-// empty for a text of the Organisation. parley itself does not call it, but programs for release 0.6 can.
-func (k *Kind) OwnerOf(e *event.Envelope) (event.Principal, event.Time) {
-	if k.Owner == Organisation {
-		return "", e.At
-	}
-	switch v := e.Event.(type) {
-	case *event.MessageImported:
-		return v.Author, v.PostedAt
-	case *event.MessageReported:
-		return v.Report.Reporter, e.At
-	case *event.FileRead:
-		return v.Uploader, e.At
-	}
-	if k.Owner == Account {
-		if user := reflect.ValueOf(e.Event).Elem().FieldByName("User"); user.IsValid() {
-			return event.Principal(user.String()), e.At
-		}
-	}
-	return e.By, e.At
-}
-
 // RoomOf returns the room in or for which the texts of an event were written, if there is one.
 func RoomOf(e *event.Envelope) event.RoomID {
 	switch v := e.Event.(type) {
@@ -109,9 +87,7 @@ func declare(kind Kind) *Kind {
 		kind.Exported = exportOf(kind.Fields)
 	}
 	table = append(table, &kind)
-	quoting := event.KindsRevealing(event.RevealsAnyRoom)
 	for stored, paths := range kind.Fields {
-		kind.QuotesRooms = kind.QuotesRooms || slices.Contains(quoting, stored)
 		for _, l := range leavesOf(stored) {
 			if slices.ContainsFunc(strings.Fields(paths), l.isAt) {
 				fieldsByEvent[stored] = append(fieldsByEvent[stored], field{l, &kind})

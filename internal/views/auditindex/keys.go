@@ -24,7 +24,7 @@ const (
 	tagKind                         // the kind
 	tagDay                          // see day
 	tagName                         // see nameKey: events that give a name to somebody else than had it last
-	tagRoomNames                    // those of tagName that name a room; release 0.3 reads them after a way back
+	tagRoomNames                    // those of tagName that name a room; unread, so the next version can drop them
 	tagAdmins                       // events of the administrators that have no account
 	tagVisits                       // see visitsKey
 	tagMention                      // see mentionKey

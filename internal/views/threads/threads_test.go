@@ -87,42 +87,19 @@ func discuss(l *projectionstest.Log, writers int) (posts []*modelPost) {
 	return posts
 }
 
-// repliesInSteps asks for the replies in a person's threads among a few messages at a time.
-func repliesInSteps(t *testing.T, index *threads.Index, person event.Tenures, step uint64) (all []uint64) {
-	t.Helper()
-	for first := uint64(1); first <= lastID; first += step {
-		ids, err := index.RepliesFor(person, "r", first, first+step-1, math.MaxInt, func(uint64) bool { return true })
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, ids...)
-	}
-	return all
-}
-
 // The threads equal a plain model, whatever is deleted or removed, and however the events fall into runs.
 func TestThreadsEqualAModel(t *testing.T) {
 	const writers = 5
 	l := projectionstest.NewLog(t)
 	live, run := open(t, l)
-	replies, told := map[uint64][]uint64{}, map[event.Principal][]uint64{}
-	wrote := map[uint64]map[event.Principal]bool{}
+	replies := map[uint64][]uint64{}
 	for _, post := range discuss(l, writers) {
 		if post.root == post.id {
-			replies[post.id], wrote[post.id] = nil, map[event.Principal]bool{}
+			replies[post.id] = nil
 		}
-		if post.gone {
-			continue
-		}
-		if post.root != post.id {
+		if !post.gone && post.root != post.id {
 			replies[post.root] = append(replies[post.root], post.id)
 		}
-		for by := range wrote[post.root] {
-			if by != post.by {
-				told[by] = append(told[by], post.id)
-			}
-		}
-		wrote[post.root][post.by] = true
 	}
 	rebuilt, again := open(t, l)
 	projectionstest.Wait(t, run, l.Appended())
@@ -137,18 +114,6 @@ func TestThreadsEqualAModel(t *testing.T) {
 				t.Errorf("thread %d counts %d (%v), want %d", root, sum.Replies, err, len(want))
 			}
 		}
-		for n := range writers {
-			person, want := event.Tenures{{Address: writer(n)}}, told[writer(n)]
-			got, err := index.RepliesFor(person, "r", 0, math.MaxUint64, math.MaxInt, func(uint64) bool { return true })
-			if err != nil || len(want) == 0 || !slices.Equal(got, want) {
-				t.Errorf("%s is told of %v (%v), want %v", writer(n), got, err, want)
-			}
-			for _, step := range []uint64{1, 50} {
-				if got := repliesInSteps(t, index, person, step); !slices.Equal(got, want) {
-					t.Errorf("in steps of %d, %s is told of %v, want %v", step, writer(n), got, want)
-				}
-			}
-		}
 	}
 
 	l.Add(event.Draft{Meta: event.Meta{By: "admin:root", Room: "r"}, Event: &event.RoomRemoved{}})
@@ -158,7 +123,7 @@ func TestThreadsEqualAModel(t *testing.T) {
 			t.Errorf("a removed room has thread %d: %+v (%v)", root, sum, err)
 		}
 	}
-	if rooms, err := live.ThreadRooms(event.Tenures{{Address: writer(0)}}); err != nil || len(rooms) > 0 {
-		t.Errorf("a writer has threads in the removed room: %v (%v)", rooms, err)
+	if followed, err := live.UnreadBy(writer(0)); err != nil || len(followed) > 0 {
+		t.Errorf("a writer has threads in the removed room: %v (%v)", followed, err)
 	}
 }
