@@ -15,7 +15,7 @@ import (
 // foldAccounts returns a state with accounts in teams of ten. It is cloned as often as that of a busy node.
 func foldAccounts(t testing.TB, accounts int) *State {
 	s := NewState()
-	fold(t, s, event.Meta{}, &event.PoolFormed{Domain: testDomain, Format: event.Format06})
+	fold(t, s, event.Meta{}, &event.PoolFormed{Domain: testDomain, Format: event.NewestFormat})
 	var team []event.Principal
 	for i := range accounts {
 		user := event.UserPrincipal(fmt.Sprintf("user%06d@%s", i, testDomain))

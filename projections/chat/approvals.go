@@ -24,7 +24,7 @@ type AskApproval struct {
 	Plan   event.Plan `wire:"1"`
 	Reason string     `wire:"2"`
 	// Repeats has the waiting requests whose plans this one repeats (Plan.Repeats); the state lacks their plans. It
-	// replaces those that have its applicant. Before format 0.4 it replaces those with its applicant and its words.
+	// replaces those that have its applicant.
 	Repeats []event.Offset `wire:"3"`
 }
 
@@ -70,7 +70,7 @@ func (d decider) askApproval(c *AskApproval) (Decision, error) {
 	origin := Origin{By: d.By, Node: d.Node, Configured: d.Configured}.AsAdministrator(d.Roles)
 	would, err := d.try(plan, origin)
 	if err == nil {
-		err = checkKnownFormat(d.State, would.Events) // a leader of an earlier release may get the approval
+		err = checkKnownFormat(d.State, would.Events) // a leader of the previous release may get the approval
 	}
 	switch {
 	case err != nil:
@@ -100,12 +100,10 @@ func (d decider) askApproval(c *AskApproval) (Decision, error) {
 	out := Decision{Events: []event.Draft{d.Draft("", asked)}, Result: Result{First: uint64(number)}}
 	waiting := 0
 	for a := range d.State.Approvals() {
-		repeated := slices.Contains(c.Repeats, a.Number) ||
-			!d.State.Uses(event.Format04) && slices.Equal(a.What, asked.What)
 		switch {
 		case a.Expires <= d.Env.At:
 			out.Events = d.drop(out.Events, &a, "expired")
-		case repeated && a.Applicant == d.By:
+		case slices.Contains(c.Repeats, a.Number) && a.Applicant == d.By:
 			out.Events = d.drop(out.Events, &a, "replaced")
 		default:
 			waiting++
@@ -118,17 +116,12 @@ func (d decider) askApproval(c *AskApproval) (Decision, error) {
 	return out, nil
 }
 
-// bindRequest adds to a request as much of its effects as the format of the pool can store.
+// bindRequest adds to a request its effects, and what they reach.
 func (d decider) bindRequest(asked *event.ApprovalAsked, number event.Offset, plan Plan, effects []effect.Effect,
 ) error {
-	if d.State.Uses(event.Format05) {
-		asked.Action, asked.Named = string(actionOf(plan)), d.namedWithRole(effects)
-		for _, e := range selectEffects(effects, effect.Effect.NeedsApproval) {
-			asked.Effects = append(asked.Effects, e.Fingerprint())
-		}
-	}
-	if !d.State.Uses(event.Format04) {
-		return nil
+	asked.Action, asked.Named = string(actionOf(plan)), d.namedWithRole(effects)
+	for _, e := range selectEffects(effects, effect.Effect.NeedsApproval) {
+		asked.Effects = append(asked.Effects, e.Fingerprint())
 	}
 	if plan.Removal() != "" {
 		widest, err := d.erasureOf(plan)
@@ -137,7 +130,7 @@ func (d decider) bindRequest(asked *event.ApprovalAsked, number event.Offset, pl
 		}
 		effects = widest.Effects
 	}
-	reached := reachOf(d.State, &Approval{Number: number, What: asked.What}, plan, effects, len(asked.Effects) == 0)
+	reached := reachOf(d.State, number, effects)
 	asked.Reach, asked.Effect, asked.Right = reached.String(), reached.sum(), string(rightOf(plan))
 	return nil
 }
@@ -197,7 +190,7 @@ func (d decider) approve(c *Approve) (Decision, error) {
 		if out, err = d.try(plan, applicant.Origin); err != nil {
 			return Decision{}, err
 		}
-		if lapsed := d.beyondRequest(&a, selectEffects(out.Effects, lowersCoverage), false); lapsed != "" {
+		if lapsed := beyondRequest(&a, selectEffects(out.Effects, lowersCoverage)); lapsed != "" {
 			return Decision{}, RefuseLapsed(&a, lapsed)
 		}
 	}

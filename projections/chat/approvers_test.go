@@ -78,9 +78,9 @@ func TestNobodyApprovesWhatNamesThem(t *testing.T) {
 			return o.releaseOfHoldOn()
 		}},
 		"a hold on all staff from before format 0.5": {false, func(o *office) Command {
-			o.s.state.Head.Format = event.Format04
+			o.goBackTo(event.Format04)
 			release := o.releaseOfHoldOn(o.allStaff())
-			o.record(admin.By, &event.FormatRaised{Format: event.Format05})
+			o.raiseTo(event.PreviousFormat)
 			return release
 		}},
 		"a barrier between him and his reviewer": {true, func(o *office) Command {
@@ -186,10 +186,6 @@ func TestNamedPeopleStayNamed(t *testing.T) {
 			o.must(o.ben, o.members(team, user("ann"), user("ben"), user("cat")))
 			o.must(o.ben, &ChangeUser{User: user("dan")})
 			return o.ben, o.ask(o.ann, &RemoveWall{ID: barrier})
-		},
-		"in a request of format 0.4": func(o *office) (Origin, *Approve) {
-			o.s.state.Head.Format = event.Format04
-			return o.ben, o.ask(o.ann, o.releaseOfHoldOn(o.ben.By))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

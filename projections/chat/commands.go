@@ -12,7 +12,7 @@ import (
 )
 
 // commands has one row for each command: its number, who may give it, and the function that decides it. Numbers travel
-// between nodes of different versions and are never reused.
+// between nodes of different versions and are never reused. Number 180 belonged to a command that is deleted.
 var commands = []row{
 	command(1, anyUser(roles.ActAsUser), rooms.Decider.Join),
 	command(2, anyUser(roles.ActAsUser), rooms.Decider.Part),
@@ -192,7 +192,6 @@ var commands = []row{
 	command(150, anyUser(roles.ActAsUser), rooms.Decider.OpenDirect),
 	command(151, users(roles.ActAsUser), rooms.Decider.AddColleagues),
 	command(131, anyUser(roles.ActAsUser), rooms.Decider.MarkThread),
-	command(180, anyUser(roles.ActAsUser), rooms.Decider.ConfirmDelivery),
 	command(181, admins(roles.PoolItself), rooms.Decider.RecordReceipts),
 
 	command(140, admins(roles.DirectoryChange), accounts.Decider.SetDirectory),

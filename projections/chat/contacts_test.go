@@ -91,17 +91,6 @@ func TestContactListLimits(t *testing.T) {
 	}
 }
 
-func TestContactsWaitForTheUpgrade(t *testing.T) {
-	p := newPool(t)
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
-	p.must(admin, &StartNode{Version: "0.7.0"})
-	p.must(admin, &CreateUser{User: user("alice"), Info: event.UserInfo{Enabled: true}})
-	_, _, err := p.do(as("alice"), setContacts(event.Contact{Address: user("bob")}))
-	if err == nil || !strings.Contains(err.Error(), "parley pool upgrade finish") {
-		t.Errorf("got %v", err)
-	}
-}
-
 func TestStatusOfDevices(t *testing.T) {
 	p, g := demoPool(t, "alice")
 	s := &scene{p, t, g}

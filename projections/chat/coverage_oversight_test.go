@@ -2,7 +2,6 @@ package chat
 
 import (
 	"crypto/sha256"
-	"strings"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
@@ -363,15 +362,4 @@ func TestOfficersAssignThemselvesAlone(t *testing.T) {
 	c := o.supervise(user("cat"))
 	c.Name = "Mine"
 	o.must(o.ann, c)
-}
-
-func TestQueueingFilesWaitsForTheUpgrade(t *testing.T) {
-	o := newOffice(t)
-	set := o.supervise(user("cat"))
-	set.Info.Files = true
-	o.s.state.Head.Format = event.Format05
-	_, err := Decide(o.s, Request{Origin: admin, Command: set}, Env{At: o.s.At()})
-	if err == nil || !strings.Contains(err.Error(), "parley pool upgrade finish") {
-		t.Errorf("got %v", err)
-	}
 }

@@ -152,9 +152,9 @@ func TestBotCannotImitateAPerson(t *testing.T) {
 
 func TestPersonOfAnEarlierFormatDoesNotPassForAProgram(t *testing.T) {
 	o := newOffice(t)
-	o.s.state.Head.Format = event.Format05
+	o.goBackTo(event.Format05)
 	o.must(as("cat"), cookieSignIn(1))
-	o.record(admin.By, &event.FormatRaised{Format: event.Format06})
+	o.raiseTo(event.PreviousFormat)
 	o.must(as("cat"), &SignOut{User: user("cat")})
 	o.must(as("cat"), &SignIn{ID: SignInIDOf(2), Door: event.DoorBot, SHA256: make([]byte, 32)})
 	if o.loaded().BelongsToProgram(user("cat")) {

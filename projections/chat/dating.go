@@ -31,7 +31,8 @@ type Reading struct {
 type Dating struct {
 	At, LogTime event.Time
 	Events      []event.Draft
-	// Leap describes a large leap of the clock. From format 0.5 on, Events pause automatic deletion for it.
+	// Leap describes a large leap of the clock. Events pause automatic deletion for it, unless the pool is
+	// outdated and its format has no such events. Then the caller must pause deletion once the format has risen.
 	Leap string
 	// Behind says that the clock is more than LeapBack before the last event, and is not believed.
 	Behind bool
@@ -77,7 +78,7 @@ func (s *State) Date(leader event.NodeID, r Reading) Dating {
 	if !s.Formed() || back <= ClockTolerance && skipped <= ClockTolerance {
 		return d
 	}
-	recorded := s.Uses(event.Format05)
+	recorded := s.state.CanStore(&event.TimeSkipped{}) // the entries of an outdated pool are dated too
 	var events []event.Event
 	switch {
 	case skipped > 0:

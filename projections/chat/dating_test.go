@@ -107,7 +107,7 @@ func TestDating(t *testing.T) {
 			{day, 0, skipped, day}, {40 * day, 40 * day, none, 40 * day}, {40*day - 5*time.Hour, 0, paused, 40 * day},
 		},
 	} {
-		l := newDatedLog(t, event.Format05)
+		l := newDatedLog(t, event.NewestFormat)
 		for i, x := range steps {
 			logged := l.s.LogTime()
 			if begins := l.key(x.clock, x.steady); begins != x.begins || l.at() != x.at || l.s.LogTime() <= logged {
@@ -120,7 +120,7 @@ func TestDating(t *testing.T) {
 func TestOlderFormatIsCorrectedAfterTheUpgrade(t *testing.T) {
 	l := newDatedLog(t, event.Format04)
 	l.key(time.Second, 0)
-	begins := l.key(30*datingDay, 0) + l.add(time.Hour, 0, "admin:a", &event.FormatRaised{Format: event.Format05})
+	begins := l.key(30*datingDay, 0) + l.add(time.Hour, 0, "admin:a", &event.FormatRaised{Format: event.PreviousFormat})
 	if begins != "[][]" || l.at() != 30*datingDay {
 		t.Fatalf("format 0.4: %s at %v", begins, l.at())
 	}
@@ -130,7 +130,7 @@ func TestOlderFormatIsCorrectedAfterTheUpgrade(t *testing.T) {
 }
 
 func TestTimeStaysInThePeriodOfAHold(t *testing.T) {
-	l := newDatedLog(t, event.Format05)
+	l := newDatedLog(t, event.NewestFormat)
 	from := datingStart + event.Time(8*time.Hour)
 	l.add(9*time.Hour, 0, "admin:a", &event.HoldSet{Hold: "case", Info: event.HoldInfo{From: from}})
 	if l.key(4*time.Hour, 0); l.at() != 9*time.Hour {
@@ -141,7 +141,7 @@ func TestTimeStaysInThePeriodOfAHold(t *testing.T) {
 func TestWhatLapsesMovesBackWithTheClock(t *testing.T) {
 	const ann, leap, life = event.Principal("sip:ann@a.test"), 400 * datingDay, 30 * datingDay
 	ends := datingStart + event.Time(leap+life)
-	l := newDatedLog(t, event.Format05)
+	l := newDatedLog(t, event.NewestFormat)
 	l.add(time.Second, 0, "admin:a", &event.UserCreated{User: ann, Info: event.UserInfo{Enabled: true}})
 	l.add(leap, 0, "admin:a", &event.UserRemoved{User: ann})
 	l.add(leap+time.Second, 0, "admin:a", &event.UserCreated{User: ann, Info: event.UserInfo{Enabled: true}},
@@ -171,7 +171,7 @@ func TestPoolThatWasFormedAhead(t *testing.T) {
 		{30 * time.Minute, 30 * time.Minute, "[]"},
 		{16 * time.Hour, 16 * time.Hour, "[deletion_paused]"},
 	} {
-		l := formedLog(t, event.Format05, c.ahead)
+		l := formedLog(t, event.NewestFormat, c.ahead)
 		if begins := l.key(0, 0); begins != c.begins || l.at() != c.at {
 			t.Errorf("formed %v ahead: %s at %v, want %s at %v", c.ahead, begins, l.at(), c.begins, c.at)
 		}
@@ -181,7 +181,7 @@ func TestPoolThatWasFormedAhead(t *testing.T) {
 // A restore writes its event without a leader, so no TimeSkipped precedes it.
 func TestPoolThatWasRestoredAhead(t *testing.T) {
 	l := newDatedLog(t, event.Format04)
-	l.add(90*datingDay, 0, "", &event.PoolRecovered{Timeline: 1}, &event.FormatRaised{Format: event.Format05})
+	l.add(90*datingDay, 0, "", &event.PoolRecovered{Timeline: 1}, &event.FormatRaised{Format: event.PreviousFormat})
 	if l.key(time.Hour, 0); l.at() != time.Hour {
 		t.Errorf("after the correction the time is %v", l.at())
 	}
@@ -200,7 +200,7 @@ func TestOlderFormatShowsALeapForADay(t *testing.T) {
 }
 
 func TestSmallCorrectionRevivesNoWarning(t *testing.T) {
-	l := newDatedLog(t, event.Format05)
+	l := newDatedLog(t, event.NewestFormat)
 	l.key(400*datingDay, 0)
 	if l.key(time.Hour, 0); !l.s.ClockCorrected() {
 		t.Fatal("the large correction is not reported")
@@ -228,7 +228,7 @@ func (l *datedLog) in(command byte, e event.Event) {
 
 // newDatedRoom returns a pool with a user, and a room that keeps its messages for at least 30 days.
 func newDatedRoom(t *testing.T) *datedLog {
-	l := newDatedLog(t, event.Format05)
+	l := newDatedLog(t, event.NewestFormat)
 	l.add(0, 0, "admin:a", &event.UserCreated{User: datedUser, Info: event.UserInfo{Enabled: true}},
 		&event.CategoryCreated{Category: "c", Info: event.CategoryInfo{Name: "Kept", KeepDays: 30}})
 	l.in(0, &event.RoomCreated{Info: event.RoomInfo{Name: "Desk", Category: "c"}})
@@ -336,7 +336,7 @@ func (l *datedLog) resume(clock time.Duration, c *chatcmd.ResumePool) {
 
 func TestConfirmedClockIsFollowed(t *testing.T) {
 	const year = 365 * datingDay
-	l := formedLog(t, event.Format05, year)
+	l := formedLog(t, event.NewestFormat, year)
 	l.add(year, 0, "admin:a", &event.HoldSet{Hold: "case", Info: event.HoldInfo{From: datingStart + event.Time(year)}})
 	l.key(0, 0)
 	l.resume(0, &chatcmd.ResumePool{Seen: l.s.Offset()})
@@ -360,7 +360,7 @@ func TestConfirmationCoversOnlyItsClock(t *testing.T) {
 		"a clock that is further back": {-2 * datingDay},
 		"a later fault":                {time.Second, -datingDay},
 	} {
-		l := newDatedLog(t, event.Format05)
+		l := newDatedLog(t, event.NewestFormat)
 		l.key(-datingDay, 0)
 		l.resume(-datingDay, &chatcmd.ResumePool{KeepPaused: true, Clock: datingStart - event.Time(datingDay)})
 		for _, clock := range clocks {

@@ -38,10 +38,7 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 			len(out.Events), event.MaxBatchEvents)
 	}
 	if err == nil {
-		if _, raisesFormat := r.Command.(*RecordRecovery); !raisesFormat {
-			err = checkKnownFormat(&s.state, out.Events)
-		}
-		if err != nil {
+		if err = checkKnownFormat(&s.state, out.Events); err != nil {
 			out = Decision{}
 		}
 		accounts.MarkSignInChanges(&s.state, out.Events)
@@ -186,9 +183,10 @@ func stillProven(s *state.State, r *Request) error {
 	return nil
 }
 
-// checkKnownFormat refuses the events of a decision if CheckFormat refuses one of them.
+// checkKnownFormat refuses the events of a decision if CheckFormat refuses one of them. A decision that ends by raising
+// the format may have the events of the new format.
 func checkKnownFormat(s *state.State, events []event.Draft) error {
-	if s.Uses(event.NewestFormat) {
+	if s.Uses(event.NewestFormat) || len(events) > 0 && events[len(events)-1].Event.Kind() == event.KindFormatRaised {
 		return nil
 	}
 	for i := range events {

@@ -8,18 +8,8 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// DeliveryTo returns the Delivery of a device in a mark. It is zero if the device has acknowledged nothing.
-// It is for format 0.5: see PositionOf.
-func DeliveryTo(m Mark, endpoint event.Endpoint) Delivery {
-	return state.DeliveryTo(m.Deliveries, endpoint)
-}
-
-// PositionOf returns how far a SIP device has received a room, and what may have been sent before its present sign-in.
-func PositionOf(s *State, device Origin, room event.RoomID) received.Position {
-	return ViewOf(s, device, new(s.Mark(device.By, room))).Position
-}
-
-// ViewOf is PositionOf with what the user's other devices have received. mark is that of the user and the room.
+// ViewOf returns how far a SIP device has received a room, what may have been sent before its present sign-in, and what
+// the user's other devices have received. mark is that of the user and the room.
 func ViewOf(s *State, device Origin, mark *Mark) received.View {
 	return state.ViewOf(&s.state, mark, device.Endpoint, func(x Session) bool {
 		return x.Endpoint == device.Endpoint && x.Node == device.Node && x.Since > device.Proven

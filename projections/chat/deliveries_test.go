@@ -12,11 +12,10 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-func TestConfirmDelivery(t *testing.T) {
-	s, hall := markPool(t, false)
-	s.s.state.Head.Format = event.Format05
+// Format 0.5 has an event for each device that has acknowledged the messages of a direct conversation.
+func TestDeliveriesOfFormat05BecomePositions(t *testing.T) {
+	s, _ := markPoolIn(t, event.Format05)
 	s.must(admin, &CreateUser{User: user("bob"), Info: event.UserInfo{Enabled: true}})
-	s.must(admin, &CreateUser{User: user("carol"), Info: event.UserInfo{Enabled: true}})
 	s.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{Everyone},
 		ChatHistory: true, Direct: true}})
 	talk := s.must(as("bob"), with("alice")).Result.Room
@@ -24,24 +23,18 @@ func TestConfirmDelivery(t *testing.T) {
 	for range 3 {
 		s.must(as("bob"), &Post{Room: talk, Text: "x"})
 	}
-	confirm := func(name string, device event.Endpoint, room event.RoomID, upTo uint64) int {
-		origin := as(name)
-		origin.Endpoint = device
-		events, _, err := s.do(origin, &chatcmd.ConfirmDelivery{Rooms: []event.RoomID{room}, UpTo: []uint64{upTo}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return len(events)
+	confirm := func(device event.Endpoint, upTo uint64) {
+		s.now++
+		delivered := &event.Delivered{Endpoint: device, ForRoom: talk, UpTo: upTo}
+		s.commit([]event.Draft{{Meta: event.Meta{By: user("alice")}, Event: delivered}})
 	}
-	events := []int{confirm("alice", "phone", talk, 2), confirm("alice", "phone", talk, 1),
-		confirm("alice", "phone", hall, 1), confirm("carol", "phone", talk, 1), confirm("alice", "pc", talk, 99)}
-	if want := []int{1, 0, 0, 0, 1}; !slices.Equal(events, want) {
-		t.Errorf("the commands wrote %v events, want %v", events, want)
-	}
+	upTo := func(mark Mark, device event.Endpoint) uint64 { return state.DeliveryTo(mark.Deliveries, device).UpTo }
+	confirm("phone", 2)
+	confirm("pc", 3)
 	s.must(as("alice"), &ChangeMark{Room: talk, Change: MarkForget})
 	loaded := s.loaded()
 	mark := loaded.Mark(user("alice"), talk)
-	if phone, pc := DeliveryTo(mark, "phone").UpTo, DeliveryTo(mark, "pc").UpTo; phone != 2 || pc != 3 {
+	if phone, pc := upTo(mark, "phone"), upTo(mark, "pc"); phone != 2 || pc != 3 {
 		t.Errorf("the devices are at %d and %d, want 2 and 3", phone, pc)
 	}
 	rooms := slices.Collect(loaded.DirectConversations(user("alice")))
@@ -49,24 +42,24 @@ func TestConfirmDelivery(t *testing.T) {
 		t.Errorf("alice must have one conversation, with nothing read: %+v", rooms)
 	}
 	for i := range state.MaxDevices - 1 {
-		confirm("alice", event.Endpoint(fmt.Sprint("new", i)), talk, 3)
+		confirm(event.Endpoint(fmt.Sprint("new", i)), 3)
 	}
 	mark = s.s.Mark(user("alice"), talk)
-	if DeliveryTo(mark, "phone").UpTo != 0 || DeliveryTo(mark, "pc").UpTo != 3 {
+	if upTo(mark, "phone") != 0 || upTo(mark, "pc") != 3 {
 		t.Errorf("only the oldest device must be forgotten: %+v", mark.Deliveries)
 	}
 
 	s.must(as("alice"), &PublishSetting{Setting: event.Setting{Category: "sipGap", Instance: 7}})
-	s.must(admin, &FinishUpgrade{Members: []event.NodeID{admin.Node}, Format: NewestFormat()})
+	s.raiseTo(event.PreviousFormat)
 	mark = s.loaded().Mark(user("alice"), talk)
 	_, hasGap := s.loaded().Setting(user("alice"), "sipGap", 7)
-	if mark.Position.Next != 4 || len(mark.Deliveries) > 0 || hasGap || confirm("bob", "pc", talk, 3) > 0 {
+	if mark.Position.Next != 4 || len(mark.Deliveries) > 0 || hasGap {
 		t.Errorf("after the upgrade the mark is %+v; the gap is left: %v", mark, hasGap)
 	}
 }
 
 func TestReceiptOfALargeRoomNamesOnlyTheExceptions(t *testing.T) {
-	s, hall := markPool(t, false)
+	s, hall := markPool(t)
 	group := chatcmd.ReceiptGroup{Room: hall, Receipt: event.Receipt{Next: 9}}
 	device := received.DeviceOf(as("alice").Endpoint)
 	for i := range 20 {
@@ -85,14 +78,18 @@ func TestReceiptOfALargeRoomNamesOnlyTheExceptions(t *testing.T) {
 	if err != nil || len(events) != 1 || !reflect.DeepEqual(events[0].Event, want) {
 		t.Fatalf("%+v, %v", events, err)
 	}
-	s.must(admin, &StartNode{Version: "0.7.0"}) // the sessions end, and may have got all ten messages
+	s.must(admin, &StartNode{Version: NewestFormat()}) // the sessions end, and may have got all ten messages
 	s.checkRows()
+	positionOf := func(device Origin) received.Position {
+		loaded := s.loaded()
+		return ViewOf(loaded, device, new(loaded.Mark(device.By, hall))).Position
+	}
 	for origin, next := range map[*Origin]uint64{new(as("u0")): 0, new(as("u1")): 9, &asleep: 0, new(as("u19")): 9} {
-		if got := PositionOf(s.loaded(), *origin, hall); got.Next != next || got.Sent != 10 {
+		if got := positionOf(*origin); got.Next != next || got.Sent != 10 {
 			t.Errorf("%s on %s is at %+v, want %d", origin.By, origin.Endpoint, got, next)
 		}
 	}
-	if got := PositionOf(s.loaded(), as("alice"), hall); got.Next != 9 || got.Sent != 0 {
+	if got := positionOf(as("alice")); got.Next != 9 || got.Sent != 0 {
 		t.Errorf("alice is at %+v", got)
 	}
 }

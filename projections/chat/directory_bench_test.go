@@ -47,7 +47,7 @@ func (l *limits) build(t testing.TB) *State {
 	s := NewState()
 	rng := rand.New(rand.NewPCG(1, 2))
 	do := func(room event.RoomID, e event.Event) { fold(t, s, event.Meta{By: "admin:root", Room: room}, e) }
-	do("", &event.PoolFormed{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
+	do("", &event.PoolFormed{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Format: event.NewestFormat})
 	for i := range l.units {
 		var parent event.UnitID
 		if i > 0 {

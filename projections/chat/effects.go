@@ -109,7 +109,7 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 				Described("pause feed %q, so that the SIEM gets no security events until it is resumed", v.Feed)
 		}
 	case *event.WallRemoved:
-		return d.onBarrier(effect.RemoveBarrier, v.Wall).Described("remove %s %q", d.barrierNoun(), v.Name)
+		return d.onBarrier(effect.RemoveBarrier, v.Wall).Described("remove information barrier %q", v.Name)
 	case *event.WallSet:
 		return d.exemption(v)
 	case *event.AdminChanged:
@@ -204,14 +204,6 @@ func (d decider) onBarrier(kind effect.Kind, id event.WallID, details ...any) ef
 	return e
 }
 
-// barrierNoun returns what a request calls a barrier. Leaders of earlier releases compare the words with their own.
-func (d decider) barrierNoun() string {
-	if d.State.Uses(event.Format05) {
-		return "information barrier"
-	}
-	return "wall"
-}
-
 func (d decider) exemption(v *event.WallSet) effect.Effect {
 	old, exists := d.State.Wall(v.Wall)
 	opened := state.Without(v.Info.Exempt, old.Info.Exempt)
@@ -223,7 +215,7 @@ func (d decider) exemption(v *event.WallSet) effect.Effect {
 		names = append(names, strconv.Quote(d.roomName(id)))
 	}
 	e := d.onBarrier(effect.ExemptRooms, v.Wall, names)
-	what := fmt.Sprintf("exempt rooms from %s %q, so that both sides can read them", d.barrierNoun(), v.Info.Name)
+	what := fmt.Sprintf("exempt rooms from information barrier %q, so that both sides can read them", v.Info.Name)
 	e.What = coverage.Because(what, names)
 	return e
 }

@@ -114,7 +114,7 @@ func (d decider) roleChange(v *event.AdminChanged) effect.Effect {
 		e = e.Described("make %s an administrator, who can approve requests", v.Admin)
 	case gets(roles.ComplianceOfficer) && !administers(d.rolesOf(v.Admin)):
 		e = e.Described("make %s a compliance officer, who can approve requests", v.Admin)
-	case gets(roles.ComplianceOfficer) && d.State.Uses(event.Format05): // an administrator lacks only these rights
+	case gets(roles.ComplianceOfficer): // an administrator lacks only these rights
 		e = e.Described("make %s a compliance officer, who sees reported messages and all review items", v.Admin)
 	case len(v.Roles) > 0 && d.rolesOf(v.Admin) == 0 && !e.Own:
 		e = e.Described("give the role %s to %s", strings.Join(v.Roles, " and "), v.Admin)
@@ -122,8 +122,7 @@ func (d decider) roleChange(v *event.AdminChanged) effect.Effect {
 		e.Kind = effect.ChangeRoles
 		return e
 	}
-	// A leader of release 0.3 compares the words, and lacks these.
-	if d.State.Uses(event.Format04) && d.mayBeShared(v.Admin) {
+	if d.mayBeShared(v.Admin) {
 		e.What += " (somebody else may have set their password or token)"
 	}
 	notes := d.State.ApprovalNotes.Account(v.Admin)
@@ -162,8 +161,7 @@ func vouchedFor(e effect.Effect) event.Principal {
 	return ""
 }
 
-// mayBeShared reports whether somebody else may have got a credential of a user. Before format 0.5, a password
-// from before approvals were turned on does not count, because leaders of release 0.4 compare the words of a request.
+// mayBeShared reports whether somebody else may have got a credential of a user.
 func (d decider) mayBeShared(user event.Principal) bool {
 	for t := range d.State.Reg.Tokens() {
 		if t.Admin == user {
@@ -176,9 +174,7 @@ func (d decider) mayBeShared(user event.Principal) bool {
 		}
 	}
 	u := d.State.Dir.User(user)
-	rule, _ := d.State.ApprovalRule()
-	return u != nil && !directory.NoSecret(&u.Secret) &&
-		(d.State.Uses(event.Format05) || u.Revision > state.RuleOffset(&rule))
+	return u != nil && !directory.NoSecret(&u.Secret)
 }
 
 // rolesOf returns the roles of an administrator, including those that a credential in the configuration gives.

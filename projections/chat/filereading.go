@@ -2,7 +2,7 @@ package chat
 
 import "parley/log/event"
 
-// ReadsFiles reports whether the pool reads the contents of files. It does from format 0.7 on, unless it is turned off.
+// ReadsFiles reports whether the pool reads the contents of files. It does unless that is turned off.
 func (s *State) ReadsFiles() bool { return s.state.ReadsFiles() }
 
 // ReadFilesAt reports whether the pool read the contents of files at the time of an event, such as an upload.

@@ -5,7 +5,6 @@ import (
 
 	"parley/internal/rules/effect"
 	"parley/log/event"
-	"parley/projections/chat/internal/coverage"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/roles"
 )
@@ -25,7 +24,7 @@ func (d decider) withSecond(out Decision) (Decision, error) {
 	if out.Effects, err = d.effectsOf(out.Events); err != nil {
 		return Decision{}, err
 	}
-	out.Losses = coverage.AsLosses(selectEffects(out.Effects, lowersCoverage))
+	out.Losses = selectEffects(out.Effects, lowersCoverage)
 	if !approvals {
 		out.Result.Lowered = CertainLosses(out.Losses)
 		return out, nil
@@ -94,7 +93,7 @@ func onlyThese(list []event.Principal) string {
 func JudgeImport(by *Origin, before, after *State, now event.Time) (warnings []string, err error) {
 	losses := CompareCoverage(before, after, now, rules.SeesHolds(by))
 	if _, approvals := before.ApprovalRule(); approvals && len(losses) > 0 && !by.IsPool() {
-		return nil, refuseAlone(by.By, effect.Effect(losses[0]))
+		return nil, refuseAlone(by.By, losses[0])
 	}
 	return CoverageWarnings(CertainLosses(losses)), nil
 }

@@ -54,9 +54,6 @@ func (d decider) admitGuest(c *chatcmd.AdmitGuest) (all Decision, err error) {
 }
 
 func (d decider) checkAdmission(c *chatcmd.AdmitGuest) error {
-	if err := d.State.CheckFormat(&event.UserCreated{Info: event.UserInfo{GuestUntil: 1}}); err != nil {
-		return err
-	}
 	isGuest := d.State.IsGuest(c.User)
 	switch {
 	case rules.LacksRight(&d.Origin, roles.RoomChange):

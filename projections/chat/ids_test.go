@@ -74,22 +74,6 @@ func TestImportAfterRecovery(t *testing.T) {
 	}
 }
 
-// Only a recovery that the operator has ordered finishes an upgrade, even while a lost node counts as running 0.3.
-func TestRecoveryBeforeUpgradeIsFinished(t *testing.T) {
-	p := newPool(t)
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
-	p.must(admin, &StartNode{Version: "0.3.0"})
-	p.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
-	p.must(admin, &RecordRecovery{})
-	if p.s.Uses(event.Format04) || p.s.IDFloor() != 0 {
-		t.Fatalf("an automatic recovery left format %s and the floor %d", p.s.Format(), p.s.IDFloor())
-	}
-	p.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{IDFloor: 1}})
-	if !p.s.Uses(event.Format04) || p.s.IDFloor() == 0 {
-		t.Errorf("an ordered recovery left format %s and the floor %d", p.s.Format(), p.s.IDFloor())
-	}
-}
-
 // Posts wait for the event of a recovery, so no reason may keep it out of the log.
 func TestRecoveryTakesAnyReason(t *testing.T) {
 	p, _ := demoPool(t)

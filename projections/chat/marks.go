@@ -14,12 +14,12 @@ func MarkedBy(e *event.Envelope, before, after *State) []event.RoomID {
 // MarkCommand returns c, or before format 0.3 a command about a setting that does the same; nil if none is needed. That one can
 // meet a conflict: then ask a newer state.
 func (s *State) MarkCommand(user event.Principal, c *ChangeMark) Command {
-	return rooms.MarkCommand(&s.state, user, c)
+	return c
 }
 
 // SpareMark returns a command that forgets the least useful mark of a user who is at MaxSettings before format 0.3, when a
 // leader may count all settings together. It returns nil for others.
-func (s *State) SpareMark(user event.Principal) Command { return rooms.SpareMark(&s.state, user) }
+func (s *State) SpareMark(user event.Principal) Command { return nil }
 
 // NewlyUnreadable returns those that a run of events has added to them. before and after are the states around it.
 func NewlyUnreadable(run []event.Envelope, before, after *State) (all []PublishedSetting) {

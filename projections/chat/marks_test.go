@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
@@ -13,10 +14,12 @@ import (
 )
 
 // markPool returns a pool with alice, and a room with ten messages.
-func markPool(t *testing.T, before03 bool) (*scene, event.RoomID) {
-	p := newPool(t)
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: before03})
-	p.must(admin, &StartNode{Version: "0.7.0"})
+func markPool(t *testing.T) (*scene, event.RoomID) { return markPoolIn(t, event.NewestFormat) }
+
+// markPoolIn is markPool in a format.
+func markPoolIn(t *testing.T, format string) (*scene, event.RoomID) {
+	p := newPoolIn(t, format)
+	p.must(admin, &StartNode{Version: NewestFormat()})
 	p.must(admin, &CreateUser{User: user("alice"), Info: event.UserInfo{Enabled: true}})
 	g := p.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "General", Allowed: []event.Principal{Everyone}, ChatHistory: true}})
 	s := &scene{p, t, g.Result.Category}
@@ -56,51 +59,45 @@ func (s *scene) wantMark(room event.RoomID, want string) {
 	}
 }
 
-func (s *scene) raise() { s.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}}) }
-
-// The same changes give the same marks in both formats. Before 0.3 they need no event that 0.2 does not know.
-func TestMarksInBothFormats(t *testing.T) {
-	for _, before03 := range []bool{true, false} {
-		s, room := markPool(t, before03)
-		for _, step := range []struct {
-			c      ChangeMark
-			want   string
-			events int
-		}{
-			{ChangeMark{Change: MarkRead}, "false true 0 []", 1},
-			{ChangeMark{Change: MarkRead, Read: 6, Skipped: []uint64{5, 2, 2, 9}}, "false true 6 [2 5]", 1},
-			{ChangeMark{Change: MarkFollow}, "true true 6 [2 5]", 1},
-			{ChangeMark{Change: MarkFollow}, "true true 6 [2 5]", 0},
-			{ChangeMark{Change: MarkRead, Read: 1}, "true true 6 [2 5]", 0},
-			{ChangeMark{Change: MarkRead, Read: 3}, "true true 6 [5]", 1},
-			{ChangeMark{Change: MarkRead, Read: 1 << 63}, "true true 10 []", 1},
-			{ChangeMark{Change: MarkForget}, "true false 0 []", 1},
-			{ChangeMark{Change: MarkUnfollow}, "false false 0 []", 1},
-		} {
-			step.c.Room = room
-			before := s.s.Clone()
-			var events []event.Envelope
-			if c := s.s.MarkCommand(user("alice"), &step.c); c != nil {
-				events, _, _ = s.do(as("alice"), c)
-			}
-			if s.wantMark(room, step.want); len(events) != step.events {
-				t.Fatalf("%+v: %d events", step.c, len(events))
-			}
-			for _, e := range events {
-				if (event.Since(e.Event) == "") != before03 || !slices.Equal(MarkedBy(&e, before, s.s), []event.RoomID{room}) {
-					t.Errorf("%+v: %T tells of %v", step.c, e.Event, MarkedBy(&e, before, s.s))
-				}
+func TestChangeMark(t *testing.T) {
+	s, room := markPool(t)
+	for _, step := range []struct {
+		c      ChangeMark
+		want   string
+		events int
+	}{
+		{ChangeMark{Change: MarkRead}, "false true 0 []", 1},
+		{ChangeMark{Change: MarkRead, Read: 6, Skipped: []uint64{5, 2, 2, 9}}, "false true 6 [2 5]", 1},
+		{ChangeMark{Change: MarkFollow}, "true true 6 [2 5]", 1},
+		{ChangeMark{Change: MarkFollow}, "true true 6 [2 5]", 0},
+		{ChangeMark{Change: MarkRead, Read: 1}, "true true 6 [2 5]", 0},
+		{ChangeMark{Change: MarkRead, Read: 3}, "true true 6 [5]", 1},
+		{ChangeMark{Change: MarkRead, Read: 1 << 63}, "true true 10 []", 1},
+		{ChangeMark{Change: MarkForget}, "true false 0 []", 1},
+		{ChangeMark{Change: MarkUnfollow}, "false false 0 []", 1},
+	} {
+		step.c.Room = room
+		before := s.s.Clone()
+		events, _, err := s.do(as("alice"), &step.c)
+		if err != nil || len(events) != step.events {
+			t.Fatalf("%+v: %d events, %v", step.c, len(events), err)
+		}
+		s.wantMark(room, step.want)
+		for _, e := range events {
+			if marked := MarkedBy(&e, before, s.s); !slices.Equal(marked, []event.RoomID{room}) {
+				t.Errorf("%+v: %T marks %v", step.c, e.Event, marked)
 			}
 		}
-		if s.checkRows(); s.s.state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
-			t.Error("an empty mark is kept")
-		}
+	}
+	s.checkRows()
+	if s.s.state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
+		t.Error("an empty mark is kept")
 	}
 }
 
 // What version 0.2 stored is read as it read it, with its hash, and is there after the format is raised.
 func TestMarksOfVersion02(t *testing.T) {
-	s, room := markPool(t, true)
+	s, room := markPoolIn(t, oldlog.Format02)
 	alice, url := user("alice"), RoomURI(testDomain, room)
 	gone := s.make(event.RoomInfo{Name: "Gone", Privacy: event.PrivacyOpen})
 	s.publish(roomxml.Read, 7, listOf("msgid", "4")) // the room comes with the next one
@@ -109,7 +106,11 @@ func TestMarksOfVersion02(t *testing.T) {
 	s.publish(roomxml.Read, roomxml.Instance(string(room)), listOf("url", url, "msgid", "8", "skipped", "3 x"))
 	s.publish(roomxml.Read, 7, listOf("msgid", "5"))
 	s.wantMark(room, "true true 8 [3]")
-	s.publish(roomxml.Follow, 9, listOf("url", RoomURI(testDomain, gone)))
+	before := s.s.Clone()
+	following := s.publish(roomxml.Follow, 9, listOf("url", RoomURI(testDomain, gone)))[0]
+	if marked := MarkedBy(&following, before, s.s); !slices.Equal(marked, []event.RoomID{gone}) {
+		t.Errorf("the setting marks %v", marked)
+	}
 	s.must(admin, &RemoveRoom{ID: gone})
 
 	old := s.loaded() // as version 0.2 has it
@@ -121,7 +122,7 @@ func TestMarksOfVersion02(t *testing.T) {
 		t.Errorf("%d settings, or the hash is not that of version 0.2", old.state.SettingTable.Len())
 	}
 
-	s.raise()
+	s.raiseTo(event.PreviousFormat)
 	s.wantMark(room, "true true 8 [3]")
 	s.wantMark(gone, "false false 0 []")
 	s.must(as("alice"), &ChangeMark{Room: room, Change: MarkRead, Read: 9})
@@ -135,7 +136,7 @@ func TestMarksOfVersion02(t *testing.T) {
 }
 
 func TestMarksGoWithTheirUser(t *testing.T) {
-	s, room := markPool(t, false)
+	s, room := markPool(t)
 	s.publish(roomxml.Follow, 7, listOf("url", RoomURI(testDomain, room)))
 	s.must(admin, &RemoveUser{User: user("alice")})
 	if s.checkRows(); s.loaded().state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
@@ -145,8 +146,8 @@ func TestMarksGoWithTheirUser(t *testing.T) {
 
 // A setting that cannot be read is named once and kept, and changes nothing.
 func TestUnreadableSettings(t *testing.T) {
-	for _, before03 := range []bool{true, false} {
-		s, room := markPool(t, before03)
+	for _, format := range []string{oldlog.Format02, event.NewestFormat} {
+		s, room := markPoolIn(t, format)
 		url, instance := RoomURI(testDomain, room), roomxml.Instance(string(room))
 		all := [][2]string{{roomxml.Read, "<propertyList"}, {roomxml.Follow, ""}, {roomxml.Read, listOf("url", url, "msgid", "-1")},
 			{roomxml.Read, listOf("url", url, "msgid", "11")}, {roomxml.Read, listOf("url", url, "msgid", strings.Repeat("9", 30))},
@@ -161,12 +162,8 @@ func TestUnreadableSettings(t *testing.T) {
 			}
 		}
 		s.wantMark(room, "false false 0 []")
-		first, then, err := s.s.SignInCommands(user("alice"), cookieSignIn(1), "proof", s.now)
-		if err != nil || len(first) > 0 {
-			t.Fatalf("%v, after %d removals", err, len(first))
-		}
-		s.must(as("alice"), then)
-		s.must(as("alice"), s.s.MarkCommand(user("alice"), &ChangeMark{Room: room, Change: MarkRead, Read: 2}))
+		s.must(as("alice"), asSetting(cookieSignIn(1)))
+		s.publish(roomxml.Read, instance+uint64(len(all)), listOf("url", url, "msgid", "2"))
 		s.wantMark(room, "false true 2 []")
 		if n := rules.Count(s.loaded().Unreadable()); n != len(all) || rules.Count(s.s.SignIns(user("alice"))) != 1 {
 			t.Errorf("%d of %d are kept", n, len(all))
@@ -176,7 +173,7 @@ func TestUnreadableSettings(t *testing.T) {
 
 // Messages that were in view after the read position stay read, until the user marks them as unread.
 func TestSeenMessages(t *testing.T) {
-	s, room := markPool(t, false)
+	s, room := markPool(t)
 	for _, step := range []struct {
 		change ChangeMark
 		want   string // read, skipped, seen and rewinds
@@ -200,7 +197,7 @@ func TestSeenMessages(t *testing.T) {
 }
 
 func TestLimitsOfMarks(t *testing.T) {
-	s, _ := markPool(t, false)
+	s, _ := markPool(t)
 	alice := event.Meta{By: user("alice")}
 	for i := range MaxMarks + 1 {
 		fold(t, s.s, event.Meta{Room: benchRoom(i)}, &event.RoomCreated{Info: event.RoomInfo{Name: fmt.Sprint(i), Category: s.cat, Privacy: event.PrivacyOpen}})
@@ -228,12 +225,12 @@ func TestLimitsOfMarks(t *testing.T) {
 
 // Tokens at their limit leave room for browsers, and one for a removed room gives way.
 func TestTokensKeepNobodyOut(t *testing.T) {
-	s, room := markPool(t, true)
+	s, room := markPoolIn(t, oldlog.Format02)
 	for i := range uint64(MaxBotTokens) {
-		s.must(as("alice"), (&SignIn{ID: SignInIDOf(i), SHA256: make([]byte, 32), Room: room}).AsSetting("proof"))
+		s.must(as("alice"), asSetting(&SignIn{ID: SignInIDOf(i), SHA256: make([]byte, 32), Room: room}))
 	}
-	s.must(as("alice"), cookieSignIn(5000).AsSetting("proof"))
-	s.raise()
+	s.must(as("alice"), asSetting(cookieSignIn(5000)))
+	s.raiseTo(event.PreviousFormat)
 	token := &SignIn{ID: SignInIDOf(5001), Door: event.DoorBot, SHA256: make([]byte, 32), Room: s.make(event.RoomInfo{Name: "Next", Privacy: event.PrivacyOpen})}
 	_, _, err := s.do(as("alice"), token)
 	wantCode(t, err, CodeTooLarge)

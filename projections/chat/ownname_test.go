@@ -53,9 +53,6 @@ func TestOwnName(t *testing.T) {
 		s.must(as(fmt.Sprint("u", i)), &chatcmd.SetOwnName{Name: name})
 	}
 
-	s.s.state.Head.Format = event.Format05
-	wantCode(t, CheckNameless(s.s, user("jg42")), CodeUnsupported)
-	s.s.state.Head.Format = event.Format06
 	events := s.must(as("jg42"), &chatcmd.SetOwnName{Name: " José  García "}).Events
 	u, _ := s.s.User(user("jg42"))
 	if len(events) != 1 || events[0].By != u.URI || u.Info.DisplayName != "José García" {

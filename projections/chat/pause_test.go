@@ -67,8 +67,6 @@ func TestExtendedLossPausesOnlyOnRequestAndKeepsTheTimeline(t *testing.T) {
 			t.Errorf("timeline %d after %d, paused by %q", s.Timeline(), timeline, pauseCauses(s))
 		}
 	}
-	o.s.state.Head.Format = event.Format06
-	o.refused(admin, &RecordRecovery{Recovery: lost, ExtendsLoss: true}, CodeInvalid, "V1", "")
 }
 
 func TestResumeEndsOnlyPausesThatWereSeen(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"parley/internal/testutil/oldlog"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
@@ -280,12 +281,10 @@ func TestAccountsTakeTheIDOfADirectory(t *testing.T) {
 
 // Nodes of version 0.2 know neither ids nor renames, and their holds are by address.
 func TestPeopleOfAnOlderPool(t *testing.T) {
-	p := newPool(t)
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
-	p.must(admin, &StartNode{Version: "0.3.0"})
+	p := newPoolIn(t, oldlog.Format02)
 	var times []event.Time
 	for n := range 3 {
-		p.must(admin, &ImportDirectory{Rows: []bulk.Row{{Kind: bulk.KindUser, ID: string(directoryID(n)), Address: "pat@" + testDomain}}})
+		p.must(admin, &ImportDirectory{Rows: []bulk.Row{{Kind: bulk.KindUser, Address: "pat@" + testDomain}}})
 		if times = append(times, p.now); n == 1 {
 			p.must(admin, &SetHold{Hold: "h", Info: event.HoldInfo{Authors: []event.Principal{user("pat")}}})
 		}
@@ -293,16 +292,13 @@ func TestPeopleOfAnOlderPool(t *testing.T) {
 			p.must(admin, &RemoveUser{User: user("pat")})
 		}
 	}
-	rename := &ChangeUser{User: user("pat"), To: user("patty"), Info: event.UserInfo{Enabled: true}}
-	_, _, err := p.do(admin, rename)
-	wantCode(t, err, CodeUnsupported)
 	without := p.s.Clone()
 	if without.state.PeopleTable = people.New(state.RowOwner); without.Hash() != p.s.Hash() {
 		t.Error("the hash depends on the owners of addresses")
 	}
 	id := p.s.People().ID(user("pat"))
-	p.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
-	p.must(admin, rename)
+	p.raiseTo(event.PreviousFormat)
+	p.must(admin, &ChangeUser{User: user("pat"), To: user("patty"), Info: event.UserInfo{Enabled: true}})
 	if u, _ := p.s.UserByID(id); u.URI != user("patty") || id.FromDirectory() {
 		t.Errorf("the id %q is that of %q", id, u.URI)
 	}

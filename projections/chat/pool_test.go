@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/state"
@@ -55,6 +56,8 @@ type testPool struct {
 	saved rowMap
 	now   event.Time
 	ids   int
+	// standsIn makes do stand in for the earlier release while the pool is outdated: see package oldlog.
+	standsIn bool
 }
 
 const testDomain = "contoso.test"
@@ -63,6 +66,46 @@ var admin = Origin{By: "admin:root", Node: "n1", Trusted: true}
 
 func newPool(t fataler) *testPool {
 	return &testPool{t: t, s: NewState(), saved: rowMap{rows: map[string][]byte{}}, now: 1_000}
+}
+
+// newPoolIn returns a pool that was formed in a format, and that do continues in it.
+func newPoolIn(t fataler, format string) *testPool {
+	p := newPool(t)
+	p.formIn(format, admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
+	p.standsIn = true
+	return p
+}
+
+// formIn forms the pool as the release of a format did.
+func (p *testPool) formIn(format string, o Origin, c *FormPool) []event.Envelope {
+	p.t.Helper()
+	p.now++
+	d, err := Decide(p.s, Request{Origin: o, Command: c}, p.env())
+	if err != nil {
+		p.t.Fatalf("%v", err)
+	}
+	return p.commit(oldlog.In(format, d.Events))
+}
+
+// goBackTo gives the state an earlier format, which no event can do, and lets do continue in it.
+func (p *testPool) goBackTo(format string) {
+	p.s.state.Head.Format, p.standsIn = format, true
+}
+
+// raiseTo appends the event with which a pool gets a format.
+func (p *testPool) raiseTo(format string) {
+	p.t.Helper()
+	p.now++
+	p.commit([]event.Draft{{Meta: event.Meta{By: admin.By}, Event: &event.FormatRaised{Format: format}}})
+}
+
+func (p *testPool) decide(r Request) (Decision, error) {
+	if !p.standsIn || !p.s.Outdated() {
+		return Decide(p.s, r, p.env())
+	}
+	d, err := Decide(p.s.AsIfUpgraded(), r, p.env())
+	d.Events = oldlog.In("v"+p.s.Format(), d.Events)
+	return d, err
 }
 
 func (p *testPool) env() Env {
@@ -76,7 +119,7 @@ func (p *testPool) env() Env {
 func (p *testPool) do(o Origin, c Command) ([]event.Envelope, Decision, error) {
 	p.t.Helper()
 	p.now++
-	d, err := Decide(p.s, Request{Origin: o, Command: c}, p.env())
+	d, err := p.decide(Request{Origin: o, Command: c})
 	if err != nil {
 		if _, ok := err.(*Refusal); !ok {
 			p.t.Fatalf("%T: error %v is not a refusal", c, err)

@@ -59,14 +59,3 @@ func TestQuietHoursAreChecked(t *testing.T) {
 		wantCode(t, err, CodeInvalid)
 	}
 }
-
-func TestNewPreferencesNeedFormat04(t *testing.T) {
-	p := newPool(t)
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
-	p.must(admin, &StartNode{Version: "0.7.0"})
-	p.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
-	p.must(admin, &CreateUser{User: user("alice"), Info: event.UserInfo{Enabled: true}})
-	p.must(as("alice"), &SetPreferences{Fields: []string{"theme"}, To: event.Preferences{Theme: "dark"}})
-	_, _, err := p.do(as("alice"), quietHoursChange("22:00", "07:00", "UTC"))
-	wantCode(t, err, CodeUnsupported)
-}

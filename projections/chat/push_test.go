@@ -15,7 +15,7 @@ func pushOf(signIn uint64, content string) PushSubscription {
 
 func (s *scene) subscribe(p PushSubscription) []event.Envelope {
 	s.t.Helper()
-	events, _, err := s.do(as("alice"), s.s.PushCommand(p))
+	events, _, err := s.do(as("alice"), &SubscribePush{SignIn: p.SignIn, Sealed: p.Content})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -31,34 +31,22 @@ func (s *scene) wantPush(name string, want ...PushSubscription) {
 	}
 }
 
+// Release 0.3 stored a subscription as a setting with the number of its sign-in.
 func TestPushSubscriptionsOfFormat03AreMigrated(t *testing.T) {
-	s, _ := markPool(t, true)
-	s.raise()
+	s, _ := markPoolIn(t, event.Format03)
 	for id := range uint64(3) {
 		s.must(as("alice"), cookieSignIn(id))
-		for _, content := range []string{"first", "second"} {
-			if events := s.subscribe(pushOf(id, content)); events[0].Kind() != event.KindSettingPublished {
-				t.Fatalf("release 0.3 cannot fold %s", events[0].Kind())
-			}
-		}
+		s.publish(event.PushSetting, id, "first")
+		s.publish(event.PushSetting, id, "second")
 	}
-	s.subscribe(pushOf(1, ""))
+	s.must(as("alice"), &RemoveSetting{Category: event.PushSetting, Instance: 1})
 	s.must(as("alice"), &SignOut{User: user("alice"), ID: string(SignInIDOf(2))})
 	s.publish("gcFilterSetting", 0, "stays")
-	s.wantPush("alice", pushOf(0, "second"), pushOf(2, "second"))
 	if in, _ := s.s.SignIn(user("alice"), SignInIDOf(0)); in.Push != "" {
 		t.Error("the row of the sign-in differs from that of release 0.3")
 	}
-	_, _, err := s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(0), Sealed: "early"})
-	wantCode(t, err, CodeUnsupported)
 
-	// These come from a node that has not seen the end of the upgrade.
-	late := []Command{s.s.PushCommand(pushOf(1, "late")), s.s.PushCommand(pushOf(0, ""))}
-	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
-	for _, command := range late {
-		_, _, err = s.do(as("alice"), command)
-		wantCode(t, err, CodeUnavailable)
-	}
+	s.raiseTo(event.PreviousFormat)
 	s.wantPush("alice", pushOf(0, "second"))
 	if left := slices.Collect(s.loaded().Settings(user("alice"))); len(left) != 1 || left[0].Content != "stays" {
 		t.Errorf("the settings are %+v", left)
@@ -68,7 +56,7 @@ func TestPushSubscriptionsOfFormat03AreMigrated(t *testing.T) {
 }
 
 func TestSubscribePush(t *testing.T) {
-	s, _ := markPool(t, false)
+	s, _ := markPool(t)
 	s.must(admin, &CreateUser{User: user("bob"), Info: event.UserInfo{Enabled: true}})
 	s.must(as("alice"), cookieSignIn(1))
 	s.subscribe(pushOf(1, "first"))
@@ -100,7 +88,7 @@ func TestPushSubscriptionEndsWithItsSignIn(t *testing.T) {
 		"removed":             &RemoveUser{User: alice},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, _ := markPool(t, false)
+			s, _ := markPool(t)
 			s.must(as("alice"), cookieSignIn(1))
 			s.subscribe(pushOf(1, "sealed"))
 			s.wantPush("alice", pushOf(1, "sealed"))

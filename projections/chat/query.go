@@ -1,12 +1,9 @@
 package chat
 
-import (
-	"parley/log/event"
-	"parley/log/wire"
-)
+import "parley/log/wire"
 
 // QueryLeader changes nothing. Its outcome tells where the leader's log ends, or that the id of the request belongs
-// to a command that has already taken effect. Get it from State.QueryCommand.
+// to a command that has already taken effect.
 type QueryLeader struct{}
 
 // Code implements Command.
@@ -14,22 +11,11 @@ func (*QueryLeader) Code(*wire.Coder) {}
 
 func (decider) queryLeader(*QueryLeader) (Decision, error) { return Decision{}, nil }
 
-// QueryCommand returns a command without effect that every node of the pool knows. Until the pool uses format 0.4,
-// the leader may not know QueryLeader. It then gets a command that it refuses, and its refusal has the same facts.
-func (s *State) QueryCommand() Command {
-	if s.Uses(event.Format04) {
-		return &QueryLeader{}
-	}
-	return &RemoveRoom{}
-}
+// QueryCommand returns a command without effect.
+func (s *State) QueryCommand() Command { return &QueryLeader{} }
 
-// IsQuery reports whether a command is one that QueryCommand returns.
+// IsQuery reports whether a command is a QueryLeader.
 func IsQuery(c Command) bool {
-	switch c := c.(type) {
-	case *QueryLeader:
-		return true
-	case *RemoveRoom:
-		return c.ID == ""
-	}
-	return false
+	_, isQuery := c.(*QueryLeader)
+	return isQuery
 }

@@ -24,12 +24,6 @@ type reach struct {
 	asked event.Offset // of the request
 	words []string     // the main points, for people
 	facts []byte       // all points, for the hash
-	// format04 says that the hash is that of format 0.4, which includes the words. A node of release 0.4 must get the
-	// same one.
-	format04 bool
-	// newer says that something in it has changed after the request. It is for requests that have no hash, because the
-	// pool did not use format 0.4 yet.
-	newer bool
 	// changed names an object that has a later revision than the request, "" if none has.
 	changed string
 	// candidate is who is to get a role, "" if nobody is.
@@ -37,19 +31,15 @@ type reach struct {
 }
 
 // reachOf returns what some effects reach that a request has asked for.
-func reachOf(s *state.State, a *Approval, plan Plan, effects []effect.Effect, format04 bool) *reach {
-	x := &reach{s: s, asked: a.Number, format04: format04}
-	var words []string
-	if format04 && plan.Removal() == "" {
-		words = a.What // as stored, so that today's wording does not matter
-	}
-	x.note(words)
+func reachOf(s *state.State, request event.Offset, effects []effect.Effect) *reach {
+	x := &reach{s: s, asked: request}
+	x.note("[]") // the stored hashes begin with an empty list
 	for _, e := range effects {
 		x.addObject(e, effects)
 		if whom := vouchedFor(e); whom != "" {
 			x.addPrivileged(whom)
 		}
-		if e.Kind.LowersCoverage() && (!format04 || knownTo04(e)) {
+		if e.Kind.LowersCoverage() {
 			for _, p := range e.People {
 				x.addPerson(p)
 			}
@@ -74,17 +64,12 @@ func (x *reach) note(facts ...any) {
 // say adds words for people.
 func (x *reach) say(format string, args ...any) {
 	x.words = append(x.words, fmt.Sprintf(format, args...))
-	if x.format04 {
-		x.note(x.words[len(x.words)-1])
-	}
 }
 
 // bind adds facts, and says them.
 func (x *reach) bind(format string, facts ...any) {
 	x.say(format, facts...)
-	if !x.format04 {
-		x.note(facts...)
-	}
+	x.note(facts...)
 }
 
 // addObject binds the object that an effect changes. all are the effects of the whole change.
@@ -129,17 +114,12 @@ func (x *reach) addRoom(e effect.Effect) {
 	case effect.Edit:
 		x.addRevision("room", r.Info.Name, r.Revision)
 		x.note(r.LastImported)
-		if x.format04 { // since then, the fingerprint of the move has what the room loses
-			all := coverage.NewCoverages(x.s)
-			x.note(all.OfRoom(&r).Minus(all.Of(r.ID, x.s.CategoryTable.Get(e.Categories[0]))).Format04())
-		}
 	}
 }
 
 func (x *reach) addRevision(kind, name string, revision event.Offset) {
 	x.bind(kind+" %q in revision %d", name, revision)
 	if revision > x.asked {
-		x.newer = true
 		x.changed = fmt.Sprintf("%s %q", kind, name)
 	}
 }
@@ -157,21 +137,17 @@ func (x *reach) addPrivileged(p event.Principal) {
 // account may have no role, and then one administrator can take it over.
 func (x *reach) addCredentials(p event.Principal) {
 	x.candidate = p
-	noteOffset := func(offset event.Offset) {
-		x.note(offset)
-		x.newer = x.newer || offset > x.asked
-	}
 	if u := x.s.Dir.User(p); u != nil {
-		noteOffset(u.Revision)
+		x.note(u.Revision)
 	}
 	for t := range x.s.Reg.Tokens() {
 		if t.Admin == p {
-			noteOffset(t.Revision)
+			x.note(t.Revision)
 		}
 	}
 	for in := range x.s.SignIns(p) {
 		if in.Door == event.DoorLink {
-			noteOffset(in.Offset)
+			x.note(in.Offset)
 		}
 	}
 	binding, _ := x.s.Binding(p)
@@ -235,7 +211,6 @@ func (x *reach) addRoomsIn(categories ...event.CategoryID) {
 		if slices.Contains(categories, r.Info.Category) && !begunSince {
 			names = append(names, r.Info.Name)
 			x.note(r.ID, r.Info.Name, r.LastImported)
-			x.newer = x.newer || r.Revision > x.asked
 		}
 	}
 	if len(names) == 0 {

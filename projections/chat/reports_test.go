@@ -8,7 +8,7 @@ import (
 )
 
 func TestRemovalAsOfAnEarlierEventThanAReport(t *testing.T) {
-	s, room := markPool(t, true)
+	s, room := markPoolIn(t, event.Format05)
 	first := []event.MessageRef{{MessageID: 1, Offset: 1}}
 	report := &chatcmd.ReportMessage{
 		Report: event.Report{Room: room, MessageID: 1, Offset: 1, Reason: event.ReportOther}}
@@ -19,12 +19,9 @@ func TestRemovalAsOfAnEarlierEventThanAReport(t *testing.T) {
 			t.Errorf("as of event %d: %v, want a refusal: %t", asOf, err, want)
 		}
 	}
-	s.raise()
-	s.s.state.Head.Format = event.Format05
 	before := s.s.Offset()
 	s.must(as("alice"), report)
-	expectRefusal(before, false) // nodes of 0.5 keep nothing of a report
-	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
+	s.raiseTo(event.PreviousFormat) // format 0.5 keeps nothing of a report, so the rise counts as one
 	expectRefusal(before, true)
 
 	before = s.s.Offset()
@@ -37,7 +34,7 @@ func TestRemovalAsOfAnEarlierEventThanAReport(t *testing.T) {
 
 // Administrators see the hash of the state, and could compare it with guesses.
 func TestStateKeepsNothingSecretOfAReport(t *testing.T) {
-	s, room := markPool(t, false)
+	s, room := markPool(t)
 	hashAfter := func(report event.Report) [32]byte {
 		next := s.s.Clone()
 		e := event.Envelope{Offset: next.Offset() + 1, At: next.At(), Event: &event.MessageReported{Report: report}}

@@ -46,24 +46,23 @@ func (d decider) review(a *Approval, plan Plan) (would Decision, lapsed string) 
 	if err != nil {
 		return Decision{}, "it is no longer possible: " + err.Error()
 	}
-	if plan.Removal() == "" { // the hash of its plan says what a removal erases
-		lapsed = d.beyondRequest(a, would.Effects, len(state.EffectOf(a)) > 0)
+	if len(state.FingerprintsOf(a)) == 0 {
+		return would, "it was stored in a format before 0.5, which did not record what a request would do"
 	}
-	now := reachOf(d.State, a, plan, would.Effects, len(state.FingerprintsOf(a)) == 0)
+	if plan.Removal() == "" { // the hash of its plan says what a removal erases
+		lapsed = beyondRequest(a, would.Effects)
+	}
+	now := reachOf(d.State, a.Number, would.Effects)
 	if lapsed == "" || len(now.words) > 0 { // the objects explain more than the effects, which may read as before
 		lapsed = cmp.Or(changedReach(a, now), lapsed)
 	}
 	return would, lapsed
 }
 
-// beyondRequest says which of some effects need an approval that a request has not asked for, or returns "". hashed is
-// as for changedSinceEarlierRequest.
-func (d decider) beyondRequest(a *Approval, effects []effect.Effect, hashed bool) string {
+// beyondRequest says which of some effects need an approval that a request has not asked for, or returns "".
+func beyondRequest(a *Approval, effects []effect.Effect) string {
 	effects = selectEffects(effects, effect.Effect.NeedsApproval)
 	asked := state.FingerprintsOf(a)
-	if len(asked) == 0 {
-		return changedSinceEarlierRequest(d.State, a, effects, hashed)
-	}
 	added := slices.DeleteFunc(effects, func(e effect.Effect) bool {
 		sum := e.Fingerprint().SHA256
 		return slices.ContainsFunc(asked, func(f event.EffectFingerprint) bool { return bytes.Equal(f.SHA256, sum) })
@@ -77,12 +76,12 @@ func (d decider) beyondRequest(a *Approval, effects []effect.Effect, hashed bool
 // changedReach says what has changed in the things that a request reaches, or returns "". The hash decides, and the
 // words only choose the explanation.
 func changedReach(a *Approval, now *reach) string {
-	switch hashed := len(state.EffectOf(a)) > 0; {
-	case hashed && bytes.Equal(now.sum(), state.EffectOf(a)), !hashed && !now.newer:
+	switch {
+	case bytes.Equal(now.sum(), state.EffectOf(a)):
 		return ""
-	case hashed && now.changed != "":
+	case now.changed != "":
 		return fmt.Sprintf("%s was changed after the request, which now reaches %s", now.changed, now)
-	case hashed && now.String() != a.Reach:
+	case now.String() != a.Reach:
 		return fmt.Sprintf("it now reaches %s, and was asked for %s", now, a.Reach)
 	case now.candidate != "":
 		const text = "the account, roles or credentials of %s have changed, as by a new password, " +

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -139,21 +138,6 @@ func TestRequestsForARoleLapse(t *testing.T) {
 	}
 }
 
-// Before the upgrade is finished, a request has only what release 0.3 stores. Revisions bind it then.
-func TestRequestsLapseInFormat03(t *testing.T) {
-	o := newOffice(t)
-	o.s.state.Head.Format = event.Format03
-	o.custodian("cat")
-	grown, unchanged := o.ask(o.ann, &ReleaseHold{Hold: "case"}), o.ask(o.ann, o.retention(50))
-	if a, _ := o.s.state.ApprovalTable.Value(state.ApprovalKey(grown.Approval)); a.Reach != "" ||
-		state.EffectOf(&a) != nil || storedRight(a) != "" {
-		t.Errorf("release 0.3 cannot read %+v", a)
-	}
-	o.must(o.ann, &SetHold{Hold: "case"})
-	o.lapses(grown, "have changed")
-	o.must(o.ben, unchanged)
-}
-
 func TestOfficersAndApprovals(t *testing.T) {
 	o := newOffice(t)
 	role := rolesNamed(t, roles.ComplianceOfficer)
@@ -206,6 +190,3 @@ func TestActingAsAnyPrivilegedUser(t *testing.T) {
 	o.must(o.ann, &UnbindAccount{User: auditor.Admin})
 	o.refused(o.ann, auditor, CodeForbidden, RuleSecond, "")
 }
-
-// storedRight returns the right as it is stored, without the default of Approval.Right.
-func storedRight(a Approval) string { return reflect.ValueOf(a).FieldByName("right").String() }

@@ -29,7 +29,7 @@ func TestTextsOfRoomsAreChecked(t *testing.T) {
 }
 
 func TestFormerNamesAreBoundedAndWaitForTheFormat(t *testing.T) {
-	s, id := markPool(t, true)
+	s, id := markPoolIn(t, event.Format06)
 	rename := func(name string) []string {
 		room, _ := s.s.Room(id)
 		room.Info.Name = name
@@ -37,11 +37,10 @@ func TestFormerNamesAreBoundedAndWaitForTheFormat(t *testing.T) {
 		room, _ = s.s.Room(id)
 		return room.FormerNames()
 	}
-	s.raise()
 	if former := rename("Deal"); former != nil {
 		t.Errorf("before format 0.7 the room keeps %q", former)
 	}
-	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
+	s.raiseTo(event.PreviousFormat)
 	rename("Other")
 	rename("Deal")
 	if former := rename("DEAL"); !slices.Equal(former, []string{"other"}) {

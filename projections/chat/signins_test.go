@@ -3,8 +3,10 @@ package chat
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"testing"
 
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/internal/rules"
@@ -14,6 +16,17 @@ import (
 
 func cookieSignIn(id uint64) *SignIn {
 	return &SignIn{ID: SignInIDOf(id), Door: event.DoorPage, SHA256: make([]byte, 32), Expires: 1 << 62}
+}
+
+// asSetting returns the command with which release 0.2 stored a cookie or a token.
+func asSetting(in *SignIn) *PublishSetting {
+	const content = `{"sha256":"%x","proof":"proof","expires":%d,"room":%q}`
+	instance, err := strconv.ParseUint(string(in.ID), 16, 64)
+	if err != nil {
+		panic(err)
+	}
+	return &PublishSetting{Setting: event.Setting{Category: state.SignInSetting, Instance: instance,
+		Content: fmt.Sprintf(content, in.SHA256, int64(in.Expires), in.Room)}}
 }
 
 func sipSignIn(id uint64) *SignIn {
@@ -65,7 +78,7 @@ func TestAccessEnds(t *testing.T) {
 			first.ID = event.CommandID{1}
 			p.must(first, cookieSignIn(1))
 			p.must(o, sipSignIn(2))
-			p.must(o, cookieSignIn(3).AsSetting("proof"))
+			p.must(o, asSetting(cookieSignIn(3)))
 			p.must(o, &Join{Rooms: []event.RoomID{room}})
 			p.must(as("bob"), cookieSignIn(1))
 			has := func() string {
@@ -111,14 +124,13 @@ func TestAccessEnds(t *testing.T) {
 // A leader of version 0.2 leaves the setting of a sign-in when it disables an account. The sign-in ends all the same, and the
 // hash of the state does not show the tables that its nodes lack.
 func TestEndedUnderOldLeader(t *testing.T) {
-	p, alice := newPool(t), user("alice")
-	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
+	p, alice := newPoolIn(t, oldlog.Format02), user("alice")
 	p.must(admin, &CreateUser{User: alice, Info: event.UserInfo{Enabled: true}})
-	p.must(as("alice"), cookieSignIn(1).AsSetting("proof"))
+	p.must(as("alice"), asSetting(cookieSignIn(1)))
 	for _, enabled := range []bool{false, true} {
 		p.commit([]event.Draft{{Event: &event.UserChanged{User: alice, Info: event.UserInfo{Enabled: enabled}}}})
 	}
-	p.must(as("alice"), cookieSignIn(2).AsSetting("proof"))
+	p.must(as("alice"), asSetting(cookieSignIn(2)))
 	if all := slices.Collect(p.s.SignIns(alice)); len(all) != 1 || all[0].SignIn != SignInIDOf(2) {
 		t.Errorf("%+v", all)
 	}

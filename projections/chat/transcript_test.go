@@ -265,12 +265,19 @@ func (x *transcript) run(line string) error {
 	if err != nil {
 		return err
 	}
+	formedIn := w.str("formed-in", "")
 	for k := range w.named {
 		if !w.used[k] {
 			return fmt.Errorf("unknown argument %s=", k)
 		}
 	}
-	envelopes, d, err := x.do(o, c)
+	var envelopes []event.Envelope
+	var d Decision
+	if form, ok := c.(*FormPool); ok && formedIn != "" {
+		envelopes = x.formIn("v"+formedIn, o, form)
+	} else {
+		envelopes, d, err = x.do(o, c)
+	}
 	switch c := c.(type) {
 	case *CreateCategory:
 		x.name(string(d.Result.Category), c.Info.Name)
@@ -383,7 +390,7 @@ func (x *transcript) command(w *words) (Command, error) {
 	verb := w.arg(0)
 	switch verb {
 	case "form-pool":
-		return &FormPool{Domain: w.arg(1), PoolURI: w.arg(2), Before03: w.flag("before03", false)}, nil
+		return &FormPool{Domain: w.arg(1), PoolURI: w.arg(2)}, nil
 	case "start-node":
 		return &StartNode{Version: w.str("version", "1.0")}, nil
 	case "raise-format":

@@ -17,7 +17,7 @@ const maxWallAttempts = 20
 // takeWallAttempts returns the events that record what information barriers have stopped of a user's command. It takes
 // such events out of the decision's Attempt, because they have a limit of their own.
 func takeWallAttempts(s *state.State, r *Request, out *Decision, err error) []event.Draft {
-	if s.Sides == nil || r.Trusted || err == nil && len(out.Result.Refused) == 0 || !s.Uses(event.Format05) {
+	if s.Sides == nil || r.Trusted || err == nil && len(out.Result.Refused) == 0 {
 		return nil
 	}
 	d := walls.Decider{Decider: &rules.Decider{State: s, Origin: r.Origin}}

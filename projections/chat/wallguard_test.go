@@ -20,9 +20,4 @@ func TestUserAdministratorsStayOnTheirSide(t *testing.T) {
 	}
 	o.must(cat, o.members(inner, cat.By))
 	o.must(o.ann, o.members(research, event.GroupPrincipal(inner))) // she may change barriers
-
-	o.s.state.Head.Format = event.Format03
-	if _, err := Decide(o.s, Request{Origin: cat, Command: o.members(inner)}, o.env()); err != nil {
-		t.Errorf("before the upgrade is finished: %v", err)
-	}
 }

@@ -265,7 +265,7 @@ func newWallWorld(t *testing.T, rng *rand.Rand, counts map[string]int) *wallWorl
 	w := &wallWorld{testPool: newPool(t), t: t, rng: rng, counts: counts,
 		model: plainWalls{crossings: map[seat]*plainCrossing{}}}
 	w.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
-	w.must(Origin{By: "node:n1", Node: "n1", Trusted: true}, &StartNode{Version: "v0.3.0"})
+	w.must(Origin{By: "node:n1", Node: "n1", Trusted: true}, &StartNode{Version: NewestFormat()})
 	w.shared = []event.Principal{"domain:a.test", "domain:b.test"}
 	for i := range 3 {
 		w.shared = append(w.shared, event.UnitPrincipal(w.must(admin, &CreateUnit{Info: event.UnitInfo{Name: fmt.Sprint("unit ", i)}}).Result.Unit))

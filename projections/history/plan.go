@@ -29,10 +29,6 @@ func (t Timeline) Plan(s *chat.State, room event.RoomID, in Span, back bool, n i
 	if err != nil {
 		return nil, err
 	}
-	counted, width := s.Uses(event.Format03), uint64(chat.MaxHistory)
-	if counted {
-		width = math.MaxUint64
-	}
 	var ranges []Range
 	for ; ; p.n /= 2 {
 		if p.more = len(places) > p.n; p.more {
@@ -42,7 +38,7 @@ func (t Timeline) Plan(s *chat.State, room event.RoomID, in Span, back bool, n i
 				p.in.Last = edge
 			}
 		}
-		if ranges, err = t.Ranges(room, places[:min(p.n, len(places))], width); err != nil {
+		if ranges, err = t.Ranges(room, places[:min(p.n, len(places))], math.MaxUint64); err != nil {
 			return nil, err
 		}
 		if len(ranges) <= maxReads {
@@ -52,10 +48,9 @@ func (t Timeline) Plan(s *chat.State, room event.RoomID, in Span, back bool, n i
 	r, _ := s.Room(room)
 	tail := r.LastMessage
 	for _, x := range ranges {
-		p.Reads = append(p.Reads, chat.ReadHistory{Room: room, From: x.First, UpTo: x.Last, Last: uint64(p.n), Counted: counted})
-		if tail = max(tail, x.Last); !counted {
-			p.Reads[len(p.Reads)-1].Last = chat.MaxHistory
-		}
+		read := chat.ReadHistory{Room: room, From: x.First, UpTo: x.Last, Last: uint64(p.n), Counted: true}
+		p.Reads = append(p.Reads, read)
+		tail = max(tail, x.Last)
 	}
 	// The leader may know newer posts than this node. A page at the end has them, or a client that has just joined would miss them.
 	end := max(tail, s.IDFloor()) + chat.MaxHistory
@@ -63,7 +58,7 @@ func (t Timeline) Plan(s *chat.State, room event.RoomID, in Span, back bool, n i
 	case p.in.Last.At != math.MaxInt64 && last < 0:
 		p.Reads = []chat.ReadHistory{{Room: room, From: 2, UpTo: 1}} // nothing
 	case p.in.Last.At != math.MaxInt64:
-	case counted && last >= 0 && p.Reads[last].UpTo == tail:
+	case last >= 0 && p.Reads[last].UpTo == tail:
 		p.Reads[last].UpTo = end
 	default:
 		newer := chat.ReadHistory{Room: room, From: end - chat.MaxHistory + 1, UpTo: end, Last: chat.MaxHistory}

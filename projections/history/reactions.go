@@ -292,9 +292,6 @@ func (t Timeline) ReactorsAs(s *chat.State, room event.RoomID, id uint64, user e
 // NextOrdinal returns event.Reacted.Ordinal for a new reaction of a user.
 func (t Timeline) NextOrdinal(s *chat.State, room event.RoomID, id uint64, user event.Principal, emoji string,
 ) (next uint64, err error) {
-	if !s.Uses(event.Format05) {
-		return 0, nil
-	}
 	under, err := t.Reactors(room, id, user, math.MaxInt)
 	for _, r := range under {
 		if r.Emoji == bare(emoji) && !s.Wrote(user, r.By, r.At) {

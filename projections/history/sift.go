@@ -22,13 +22,12 @@ const (
 	Replaced             // present, but an administrator has replaced its text
 	Removed              // by an administrator
 	Expired              // purged by the retention of its category
-	TooEarly             // Sift never returns it: imports wait for format 0.3, which takes ids in any order
 )
 
 // String returns the fate for people.
 func (f Fate) String() string {
 	return [...]string{"added", "present", "present with another text", "replaced by an administrator", "removed by an administrator",
-		"erased by retention", "refused until all nodes have version 0.3"}[f]
+		"erased by retention"}[f]
 }
 
 // trace is a message that a room has, or had.
@@ -62,7 +61,7 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 			if answered := known[Place{m.AnsweredAt, m.ReplyTo}]; len(answered) > 0 {
 				m.Answered = answered[0].id
 			}
-			if m.Replaces.Any() && s.Uses(event.Format05) {
+			if m.Replaces.Any() {
 				m.LacksEarlier = len(known[Place{m.Replaces.At, m.Replaces.MessageID}]) == 0
 			}
 			m.Hidden = m.Hidden || superseded[i]

@@ -241,7 +241,7 @@ func TestImportedCorrections(t *testing.T) {
 	}
 }
 
-func TestOlderMessagesBeforeFormat03(t *testing.T) {
+func TestImportsInAPoolOfFormat02(t *testing.T) {
 	d := newDesk(t, admintest.NewIn(t, "", oldlog.Format02))
 	d.load(old(4, 4, "4"), old(2000, 1, "1"))
 	got := d.load(old(4, 4, "4"), old(2001, 2, "2"))

@@ -28,7 +28,7 @@ import (
 func TestExportAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
 	for seed := range uint64(suite.Size(2, 16)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			f := newFirm(t, newPool(t, false), seed)
+			f := newFirm(t, newPool(t), seed)
 			for range 300 {
 				f.step()
 			}

@@ -19,8 +19,7 @@ func TestFindAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
 	got, missed := 0, 0
 	for seed := range uint64(suite.Size(4, 32)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			before03 := seed%4 == 3 // there, following a room is a setting
-			f := newFirm(t, newPool(t, before03), seed)
+			f := newFirm(t, newPoolIn(t, formatOf(seed)), seed)
 			for range 300 {
 				f.step()
 			}
@@ -74,7 +73,7 @@ func (f *firm) checkFind(person int) {
 
 // A person's reads count although they come after the period in which the person is asked to have received messages.
 func TestLaterReadsCount(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	room, ann, bea := f.closedRoom(f.people[0]), f.people[0], f.people[2]
 	f.post(ann, room, "before bea")
 	period := recipients.Query{People: f.pool.State().People().Find(bea), Last: f.pool.State().Offset()}
@@ -129,7 +128,7 @@ func (f *firm) lastRecipients() (got []event.Principal) {
 
 // The rule itself, by example.
 func TestWhoIsARecipient(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, anton, bea, c, emile := f.people[0], f.people[1], f.people[2], f.people[3], f.people[4]
 	must := func(c chat.Command) { f.pool.Must(t, administrator, c) }
 	expect := func(what string, got []event.Principal, want ...event.Principal) {
@@ -179,7 +178,7 @@ func (l *countingLog) Read(from event.Offset, limit int) ([]event.Envelope, erro
 // The cost of a question follows what the person did, and not how much the others wrote.
 func TestTenTimesTheMessages(t *testing.T) {
 	eventsRead := func(messages int) int {
-		f := newFirm(t, newPool(t, false), 1)
+		f := newFirm(t, newPool(t), 1)
 		ann, bea := f.people[0], f.people[2]
 		room := f.closedRoom(ann, bea)
 		for range messages {
@@ -203,7 +202,7 @@ func TestTenTimesTheMessages(t *testing.T) {
 // Joins and read markers of a closed room cost nothing, unless the room opens later.
 func TestTenTimesTheJoins(t *testing.T) {
 	eventsRead := func(joins int, fromSnapshot bool) int {
-		f := newFirm(t, newPool(t, false), 1)
+		f := newFirm(t, newPool(t), 1)
 		ann, bea := f.people[0], f.people[2]
 		closed, opening := f.closedRoom(ann, bea), f.closedRoom(ann, bea)
 		snapshot := f.pool.State()
@@ -267,7 +266,7 @@ func (f *firm) replyAndLeave(by event.Principal, room event.RoomID, to uint64) {
 
 // A reply notifies those who have written in its thread, even if they have left the open room.
 func TestRepliesInOwnThreadsCount(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	id := f.joinedOpenRoom(ann)
 	reply := func(by event.Principal, to uint64) { f.reply(by, id, to) }
@@ -305,7 +304,7 @@ func TestRepliesInOwnThreadsCount(t *testing.T) {
 // Two of the people have written in a thread under the same address, and only the second can still read the room.
 func TestReplyToTheSecondOwnerOfAnAddress(t *testing.T) {
 	const former = "sip:former@" + domain
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea, zoe := f.people[0], f.people[2], f.people[5]
 	room := f.joinedOpenRoom(ann)
 	f.reply(ann, room, 0)
@@ -328,7 +327,7 @@ func TestReplyToTheSecondOwnerOfAnAddress(t *testing.T) {
 // A hold asks about the new events again and again. That reads no old replies of a room without new ones.
 func TestOldRepliesAreNotReadAgain(t *testing.T) {
 	eventsRead := func(oldReplies int) int {
-		f := newFirm(t, newPool(t, false), 1)
+		f := newFirm(t, newPool(t), 1)
 		ann, bea := f.people[0], f.people[2]
 		quiet, busy := f.joinedOpenRoom(ann), f.joinedOpenRoom(ann)
 		f.replyAndLeave(bea, quiet, 0)

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/past/recipients"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -125,6 +126,24 @@ func (f *firm) try(o chat.Origin, c chat.Command) {
 	}
 }
 
+// markAsSetting returns the command with which release 0.2 changed a mark, or nil if it lacked that change.
+func markAsSetting(s *chat.State, user event.Principal, mark *chat.ChangeMark) chat.Command {
+	category, instance := roomxml.Read, roomxml.Instance(string(mark.Room))
+	if mark.Change == chat.MarkFollow || mark.Change == chat.MarkUnfollow {
+		category = roomxml.Follow
+	}
+	switch mark.Change {
+	case chat.MarkUnfollow, chat.MarkForget:
+		return &chat.RemoveSetting{Category: category, Instance: instance}
+	case chat.MarkFollow, chat.MarkRead:
+		old, _ := s.Setting(user, category, instance)
+		content := roomxml.New(category, chat.RoomURI(s.Domain(), mark.Room), "room", mark.Read, nil)
+		return &chat.PublishSetting{
+			Setting: event.Setting{Category: category, Instance: instance, Version: old.Version, Content: content}}
+	}
+	return nil
+}
+
 func (f *firm) device(user event.Principal) chat.Origin {
 	node, _ := f.pool.State().Node("n1")
 	return chat.Origin{By: user, Endpoint: "device", Node: "n1", Incarnation: node.Incarnation}
@@ -180,18 +199,21 @@ func (f *firm) chat() {
 			chat.MarkFollow, chat.MarkUnfollow, chat.MarkRead, chat.MarkVisit, chat.MarkLeave, chat.MarkForget,
 		}
 		mark := &chat.ChangeMark{Room: room, Change: pick(f, changes), Read: known.LastMessage}
-		command := s.MarkCommand(user, mark)
-		if mark.Change == chat.MarkVisit && s.Uses(event.Format06) && s.Offset()%2 == 0 {
-			command = &chatcmd.MoveReadMarkers{Rooms: []event.RoomMarker{{Room: room, Read: mark.Read}}}
+		switch {
+		case s.Outdated():
+			f.try(device, markAsSetting(s, user, mark))
+		case mark.Change == chat.MarkVisit && s.Offset()%2 == 0:
+			f.try(device, &chatcmd.MoveReadMarkers{Rooms: []event.RoomMarker{{Room: room, Read: mark.Read}}})
+		default:
+			f.try(device, mark)
 		}
-		f.try(device, command)
 	case 4:
 		f.try(device, &chat.Join{Rooms: rooms})
 		f.try(device, &chat.ReadHistory{Room: room, Last: 2, From: someID, UpTo: someID + 1})
 		f.try(device, &chat.Part{Rooms: rooms, Reason: event.PartAsked})
 	case 5:
 		search := &chat.SearchMessages{Rooms: rooms, Query: event.Query{Text: "hello", Match: event.MatchAll}, Limit: 1}
-		if someID <= known.LastMessage && s.Uses(event.Format03) {
+		if someID <= known.LastMessage && !s.Outdated() {
 			search.Found, search.Shown = 1, []event.Hit{{Room: room, MessageID: someID}}
 		}
 		f.try(device, search)

@@ -20,7 +20,7 @@ const matter = "Matter"
 func TestHoldKeepsWhatItsCustodiansGot(t *testing.T) {
 	for seed := range uint64(suite.Size(4, 24)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			f := newFirm(t, newPool(t, false), seed)
+			f := newFirm(t, newPool(t), seed)
 			for step := range 300 {
 				f.step()
 				if step%100 == 50 {
@@ -81,7 +81,7 @@ func (f *firm) checkHold(s *chat.State, exact bool) {
 // What happens while a hold is looked up is not lost: a read, and a new custodian.
 func TestOutdatedResolutionReleasesNothing(t *testing.T) {
 	for _, meanwhile := range []string{"read", "new custodian"} {
-		f := newFirm(t, newPool(t, false), 1)
+		f := newFirm(t, newPool(t), 1)
 		ann, bea := f.people[0], f.people[2]
 		room, held := f.closedRoom(ann), f.pool.State().Directory().Group(f.groups[0])
 		f.post(ann, room, "before bea")
@@ -108,7 +108,7 @@ func TestOutdatedResolutionReleasesNothing(t *testing.T) {
 }
 
 func TestHoldWithMoreRoomsThanOneEventTakes(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann := f.people[0]
 	info := event.HoldInfo{Authors: []event.Principal{ann}, WithRooms: true}
 	f.pool.Must(t, administrator, &chat.SetHold{Hold: matter, Info: info})

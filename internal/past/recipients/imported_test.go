@@ -27,7 +27,7 @@ func (f *firm) fillBlock() {
 }
 
 func TestImportedReactionsCountAsReads(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	by := func(people ...event.Principal) []event.Reaction { return []event.Reaction{{Emoji: "👍", By: people}} }
 	f.imports(f.closedRoom(ann),
@@ -39,7 +39,7 @@ func TestImportedReactionsCountAsReads(t *testing.T) {
 }
 
 func TestImportedRepliesAreTracedToTheirThreads(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.joinedOpenRoom(ann)
 	f.imports(room,

@@ -23,7 +23,7 @@ type history struct {
 func TestPartialReplaysAgreeWithAFullOne(t *testing.T) {
 	for seed := range uint64(suite.Size(4, 16)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h := history{firm: newFirm(t, newPool(t, seed%4 == 3), seed)}
+			h := history{firm: newFirm(t, newPoolIn(t, formatOf(seed)), seed)}
 			for range 300 {
 				h.step()
 			}

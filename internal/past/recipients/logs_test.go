@@ -77,7 +77,7 @@ func (l eventList) Read(from event.Offset, maxEvents int) ([]event.Envelope, err
 // If somebody else gets an address later, the events under a clock that was ahead count as the new owner's. A room that
 // the former owner joined then is theirs again once the clock is corrected.
 func TestFindAfterAClockCorrection(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.closedRoom(bea)
 	leap := f.pool.State().Offset()
@@ -107,7 +107,7 @@ func TestFindAfterAClockCorrection(t *testing.T) {
 
 // A snapshot has a read marker that was ahead of its room. It counts once the room has caught up and is followed.
 func TestFindWithAMarkerThatWaitsInTheSnapshot(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	id := f.closedRoom(bea)
 	room, _ := f.pool.State().Room(id)
@@ -136,7 +136,7 @@ func TestFindWithAMarkerThatWaitsInTheSnapshot(t *testing.T) {
 // A read marker that is ahead of its room does not count. So it opens no room, and its removal closes none.
 func TestFindIgnoresAMarkerAheadOfItsRoom(t *testing.T) {
 	for _, openedInBrowser := range []bool{true, false} {
-		f := newFirm(t, newPool(t, false), 1)
+		f := newFirm(t, newPool(t), 1)
 		ann, bea := f.people[0], f.people[2]
 		id := f.closedRoom(bea)
 		room, _ := f.pool.State().Room(id)
@@ -171,7 +171,7 @@ func TestFindIgnoresAMarkerAheadOfItsRoom(t *testing.T) {
 // A read marker without a room belongs to the followed room with its instance. So it matters for an open room whether
 // a browser has removed the setting of a closed room that had the same instance.
 func TestFindWithSettingsThatShareAnInstance(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	closed, open := f.closedRoom(ann, bea), f.closedRoom(ann)
 	f.open(open)

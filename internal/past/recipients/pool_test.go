@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/oldlog"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections"
@@ -25,13 +26,24 @@ type pool struct {
 	OnApplied func(run []event.Envelope, before, after *chat.State)
 
 	indexing *projections.Runner
+	formedIn string
 	state    *chat.State
 	ids      int
 }
 
-func newPool(t *testing.T, before03 bool) *pool {
+func newPool(t *testing.T) *pool { return newPoolIn(t, event.NewestFormat) }
+
+// formatOf returns the format of the pool for a seed. In that of release 0.2, following a room is a setting.
+func formatOf(seed uint64) string {
+	if seed%4 == 3 {
+		return oldlog.Format02
+	}
+	return event.NewestFormat
+}
+
+func newPoolIn(t *testing.T, format string) *pool {
 	t.Helper()
-	p := &pool{Log: projectionstest.NewLog(t), state: chat.NewState()}
+	p := &pool{Log: projectionstest.NewLog(t), formedIn: format, state: chat.NewState()}
 	views, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20})
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +58,7 @@ func newPool(t *testing.T, before03 bool) *pool {
 		t.Fatal(err)
 	}
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
-	p.Must(t, node, &chat.FormPool{Domain: domain, PoolURI: "sip:parley@" + domain, Before03: before03})
+	p.Must(t, node, &chat.FormPool{Domain: domain, PoolURI: "sip:parley@" + domain})
 	p.Must(t, node, &chat.StartNode{Version: "test"})
 	return p
 }
@@ -70,7 +82,7 @@ func (p *pool) Indexed(t *testing.T) {
 
 func (p *pool) Submit(_ context.Context, r chat.Request) (chat.Outcome, error) {
 	before := p.State()
-	d, err := chat.Decide(p.state, r, chat.Env{At: p.Log.Now(), NewID: p.NewID})
+	d, err := projectionstest.DecideIn(p.formedIn, p.state, r, chat.Env{At: p.Log.Now(), NewID: p.NewID})
 	if err != nil || len(d.Events) == 0 {
 		return chat.Outcome{Result: d.Result}, err
 	}

@@ -43,7 +43,7 @@ func (f *firm) expectFound(person event.Principal, want ...int) {
 }
 
 func TestReadsInARoomThatIsCreatedAgain(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.closedRoom(ann)
 	postAndRead := func(messages int, id uint64) {
@@ -61,7 +61,7 @@ func TestReadsInARoomThatIsCreatedAgain(t *testing.T) {
 }
 
 func TestThreadsInARoomThatIsCreatedAgain(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.joinedOpenRoom(ann)
 	f.replyAndLeave(bea, room, 0) // message 1
@@ -78,7 +78,7 @@ func TestThreadsInARoomThatIsCreatedAgain(t *testing.T) {
 
 // A read marker that is ahead of its room does not count, even if the removed room had such a message.
 func TestMarkerInARoomThatIsCreatedAgain(t *testing.T) {
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.closedRoom(ann)
 	f.post(ann, room, "the removed room's message 1")
@@ -128,7 +128,7 @@ func stateAfter(t *testing.T, events eventList) *chat.State {
 // After a clock correction, the time of a rename still belongs to the former owner of the new address.
 func TestRenameToAnAddressAfterAClockCorrection(t *testing.T) {
 	const former = "sip:former@" + domain
-	f := newFirm(t, newPool(t, false), 1)
+	f := newFirm(t, newPool(t), 1)
 	ann, bea, zoe := f.people[0], f.people[2], f.people[5]
 	room, enabled := f.closedRoom(ann, zoe), event.UserInfo{Enabled: true}
 	leap := f.pool.Must(t, administrator, &chat.ChangeUser{User: bea, To: former, Info: enabled}).Offset

@@ -114,7 +114,7 @@ type PublishStatus struct {
 	KeepChoice bool               `wire:"3"` // Status.Chosen is ignored
 	Overrule   bool               `wire:"4"` // what the user has chosen on other devices ends
 
-	// From format 0.7 on, OnlyStream keeps the status, and says whether a browser HasStream on the sending node.
+	// OnlyStream keeps the status, and says whether a browser HasStream on the sending node.
 	OnlyStream bool `wire:"5"`
 	HasStream  bool `wire:"6"`
 }

@@ -9,13 +9,12 @@ type GroupsClaim struct {
 
 	AsOf event.Offset `wire:"3"` // of the state when the provider sent the claim
 
-	// Since format 0.7:
 	Form    event.ClaimForm `wire:"4"` // what the pool is to remember; zero: what it has stays
 	Missing bool            `wire:"5"` // the provider has left the claim out, which counts as no values
 }
 
 // FollowGroupsClaim applies a groups claim before a sign-in, because whether the user may sign in can depend on the
-// policies of the groups. Since format 0.7.
+// policies of the groups.
 type FollowGroupsClaim struct {
 	User    event.Principal `wire:"1"`
 	Issuer  string          `wire:"2"`

@@ -62,6 +62,6 @@ type ReceiptGroup struct {
 	Receipt event.Receipt     `wire:"3"`
 	Answer  uint64            `wire:"4"` // a message of the only user, which marks Displayed as read; 0: none
 
-	Devices   []uint64             `wire:"5"` // as in event.Received; all are 0 before format 0.7
+	Devices   []uint64             `wire:"5"` // as in event.Received
 	Displayed []event.MessageRange `wire:"6"` // by the sign-in that has written Answer
 }

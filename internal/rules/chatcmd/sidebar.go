@@ -43,5 +43,5 @@ type ChangeSection struct {
 type SeeTopicFeed struct {
 	ID   string       `wire:"1"`
 	UpTo event.Offset `wire:"2"`
-	Back bool         `wire:"3"` // the position only goes back, to undo a move; from format 0.7 on
+	Back bool         `wire:"3"` // the position only goes back, to undo a move
 }

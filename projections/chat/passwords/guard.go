@@ -138,7 +138,7 @@ func sourcePause(origins []*origin, user event.Principal, now time.Time) time.Du
 			if !old(v.Last, now) {
 				sum.Wrong += v.Wrong
 			}
-			sum.Streak += max(v.Streak, v.Wrong) // nodes before version 0.5 send no streak
+			sum.Streak += v.Streak
 			sum.Last = max(sum.Last, v.Last)
 			accounts[name] = sum
 		}
@@ -256,7 +256,6 @@ func (g *Guard) Recent(now time.Time) []Guess {
 func (g *Guard) Learn(from event.NodeID, all []Guess) {
 	l := ledger{}
 	for _, v := range all {
-		v.User, v.Source = Shorten(v.User), Shorten(v.Source) // nodes of version 0.3 send long names whole
 		o := l[v.Source]
 		if o == nil {
 			o = &origin{users: map[event.Principal]Guess{}}

@@ -113,9 +113,6 @@ func (f *Finder) itemOf(ctx context.Context, n *note) (reviews.Item, error) {
 
 // keepsNote reports whether a note must stay for now. What covers its item's text or its report also covers it.
 func (h *holdings) keepsNote(n *note, item *reviews.Item) (bool, error) {
-	if n.isOfReport() && !h.s.Uses(event.Format06) { // release 0.5 takes its absence for damage
-		return true, nil
-	}
 	if item.IsOpen() {
 		return true, nil
 	}

@@ -222,7 +222,7 @@ func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.Eras
 	for _, o := range slices.Sorted(maps.Keys(q.found)) {
 		if !q.found[o] {
 			out = add(out, q.s, q.room, o)
-		} else if q.s.Uses(event.Format05) {
+		} else {
 			deferred = append(deferred, o)
 		}
 	}

@@ -33,7 +33,7 @@ func keyOf(safeguard effect.Object) string {
 func (p Pool) NamedBy(safeguard effect.Object) []event.Principal {
 	listed, named := p.coveredBy(safeguard)
 	note, wasPoolWide := p.Notes.poolWide.Value(keyOf(safeguard))
-	if (wasPoolWide || !p.Uses(event.Format05)) && p.IsWholePool(listed) {
+	if wasPoolWide && p.IsWholePool(listed) {
 		named = slices.DeleteFunc(slices.Clone(listed), directory.IsCollective)
 	}
 	named = slices.Clone(named)

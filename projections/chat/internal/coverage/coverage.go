@@ -49,16 +49,8 @@ func MovedToLessCoverage(before, after *state.State, room event.RoomID) bool {
 	return len(c.found) > 0
 }
 
-// CoverageLoss is an effect that leaves messages less protected. It is a type of its own, because release 0.4 has it.
-type CoverageLoss effect.Effect
-
-// AsLosses converts effects that lower coverage.
-func AsLosses(effects []effect.Effect) (losses []CoverageLoss) {
-	for _, e := range effects {
-		losses = append(losses, CoverageLoss(e))
-	}
-	return losses
-}
+// CoverageLoss is an effect that leaves messages less protected.
+type CoverageLoss = effect.Effect
 
 // CertainLosses returns the words of the losses that are worth a warning.
 func CertainLosses(losses []CoverageLoss) (what []string) {

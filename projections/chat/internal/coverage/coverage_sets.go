@@ -31,11 +31,6 @@ func (c coverage) details() string {
 		c.holds, c.feeds, c.policies, c.minDays, c.maxDays, c.block.lag, c.block.feeds)
 }
 
-// Format04 returns the values as the hash of a request of format 0.4 has them.
-func (c coverage) Format04() string {
-	return fmt.Sprintf("{%v %v %d %d {%d %v}}", c.holds, c.feeds, c.minDays, c.maxDays, c.block.lag, c.block.feeds)
-}
-
 // postBlock says when a place refuses posts because an archive is behind. The zero value never does.
 type postBlock struct {
 	lag   int64

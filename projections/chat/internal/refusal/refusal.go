@@ -34,7 +34,7 @@ const (
 // Cause tells refusals with the same Code apart, where a program has to. Texts are for people, and may change.
 type Cause string
 
-// The causes. Nodes before version 0.4 send none.
+// The causes.
 const (
 	CauseUnknownRoute     Cause = "unknown_route"
 	CauseUnknownParameter Cause = "unknown_parameter" // the subject is its name

@@ -12,7 +12,7 @@ import (
 )
 
 // Key is an idempotency key with its request. The first command that takes effect with it claims the key: as long as that command is
-// remembered, another request with the key is a conflict. A pool that does not use format 0.3 ignores it.
+// remembered, another request with the key is a conflict.
 //
 // The claim is the stored id of that command, so it needs no memory of its own, and is encrypted as all ids are (see
 // package commandkeys):
@@ -51,9 +51,7 @@ func KeyReused() *refusal.Refusal {
 			"so nothing was done; use a new key").Because(refusal.CauseKeyReused, "")
 }
 
-func keyed(s *state.State, o *Origin) bool {
-	return !o.Key.Name.IsZero() && !o.ID.IsZero() && s.Uses(event.Format03)
-}
+func keyed(o *Origin) bool { return !o.Key.Name.IsZero() && !o.ID.IsZero() }
 
 // claim returns the stored id of a command that claims its key.
 func claim(k *state.CommandKey, o *Origin) event.CommandID {
@@ -79,7 +77,7 @@ func claimed(s *state.State, o *Origin) (first, own event.CommandID, ok bool) {
 
 // StoredID returns the id that the events of a new command get in the log.
 func StoredID(s *state.State, o *Origin) event.CommandID {
-	if keyed(s, o) {
+	if keyed(o) {
 		if _, _, taken := claimed(s, o); !taken {
 			return claim(&s.CommandKeys.Present, o)
 		}
@@ -87,10 +85,10 @@ func StoredID(s *state.State, o *Origin) event.CommandID {
 	return s.CommandKeys.Present.Stored(o.ID)
 }
 
-// Earlier returns what is remembered of a command, under its claim or under its id; the id also finds what took effect before
-// format 0.3. It refuses a command whose key another request has claimed.
+// Earlier returns what is remembered of a command, under its claim or under its id. It refuses a command whose key
+// another request has claimed.
 func Earlier(s *state.State, o *Origin) (offset event.Offset, a, b uint64, ok bool, err error) {
-	if keyed(s, o) {
+	if keyed(o) {
 		switch first, own, taken := claimed(s, o); {
 		case taken && first == own:
 			offset, a, b, ok = s.Memory.Recall(own)
@@ -105,7 +103,7 @@ func Earlier(s *state.State, o *Origin) (offset event.Offset, a, b uint64, ok bo
 
 // Began reports whether a command of the request with the key of o has taken effect.
 func Began(s *state.State, o *Origin) bool {
-	if !keyed(s, o) {
+	if !keyed(o) {
 		return false
 	}
 	first, own, taken := claimed(s, o)

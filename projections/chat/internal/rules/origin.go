@@ -65,7 +65,7 @@ type Origin struct {
 	Roles       roles.Set       // set by AsAdministrator and AsPool, together with Trusted
 	Proven      event.Offset    // of the state against which the credentials of By were checked; 0: there were none
 	Key         Key             // that the client has sent with the request, if any
-	Reason      string          // that an administrator gives for a change, if any; since format 0.3
+	Reason      string          // that an administrator gives for a change, if any
 	Configured  Credentials     // of the node that has admitted an administrator
 	Stale       bool            // it comes from a console whose sign-in is not fresh: see RuleFreshSignIn
 	Screening   Screening       // how content policies treat its texts

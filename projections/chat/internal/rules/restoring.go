@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/roles"
 )
@@ -19,10 +18,5 @@ func (d *Decider) UnlessRestoring(restores bool, broken *refusal.Refusal) *refus
 	if broken == nil || !restores || !d.Trusted || LacksRight(&d.Origin, roles.DataImport) {
 		return broken
 	}
-	if d.State.Uses(event.Format07) {
-		return nil
-	}
-	broken.Text += ". To import it as the file has it, the pool needs format 0.7; " +
-		"when all nodes have that version, run `parley pool upgrade finish`"
-	return broken
+	return nil
 }

@@ -242,8 +242,5 @@ func NamedBy(a *Approval) []event.Principal { return a.named }
 // SumOf returns the hash of the commands that a request asks for.
 func SumOf(a *Approval) []byte { return a.sum }
 
-// EffectOf returns the hash of what a request reached when it was made. It is empty in requests of older formats.
+// EffectOf returns the hash of what a request reached when it was made.
 func EffectOf(a *Approval) []byte { return a.effect }
-
-// RuleOffset returns the offset of the event that turned approvals on.
-func RuleOffset(rule *ApprovalRule) event.Offset { return rule.offset }

@@ -9,7 +9,7 @@ import (
 // does not age by a recent skip: a retry is found only under the last two keys.
 func (s *State) CommandKeyDue(now event.Time) bool {
 	k := &s.CommandKeys.Present
-	return s.Uses(event.Format03) && (k.Offset == 0 || now-s.skippedLately(now)-k.At > memory.For)
+	return !s.Outdated() && (k.Offset == 0 || now-s.skippedLately(now)-k.At > memory.For)
 }
 
 // CommandOf returns the id that the client gave the command of an event, which must be from the last day, and have no Key.

@@ -44,5 +44,5 @@ func (s *State) MayOpenDirect(user event.Principal) bool {
 // Rule "Notes to oneself": Notes to oneself are a conversation of one person, such as `Direct: alice@example.com`. They
 // begin in the web client. Guests have none.
 func (s *State) MayOpenNotes(user event.Principal) bool {
-	return s.Uses(event.Format07) && !s.IsGuest(user) && len(s.DirectPlaces(user)) > 0
+	return !s.IsGuest(user) && len(s.DirectPlaces(user)) > 0
 }

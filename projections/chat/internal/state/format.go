@@ -82,6 +82,12 @@ func (s *State) setFormat(format string, at event.Offset) error {
 	return nil
 }
 
+// CanStore reports whether the pool's format has the kind, fields and values of an event.
+func (s *State) CanStore(e event.Event) bool {
+	since := event.Since(e)
+	return since == "" || s.Uses(since) || e.Kind() == event.KindPoolFormed || e.Kind() == event.KindFormatRaised
+}
+
 // CheckFormat refuses an event that is newer than the pool's format, because a node of the previous release would stop
 // at the event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and
 // event.Since says what is new.
@@ -89,11 +95,9 @@ func (s *State) setFormat(format string, at event.Offset) error {
 // A front calls it before a command with a new field or value, because a leader of the previous release would ignore
 // that part of the command.
 func (s *State) CheckFormat(e event.Event) error {
-	since := event.Since(e)
-	setsFormat := e.Kind() == event.KindPoolFormed || e.Kind() == event.KindFormatRaised
-	if since == "" || s.Uses(since) || setsFormat {
+	if s.CanStore(e) {
 		return nil
 	}
 	return refusal.Refuse(refusal.CodeUnsupported,
-		"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", since[1:])
+		"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", event.Since(e)[1:])
 }

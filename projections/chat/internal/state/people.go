@@ -38,16 +38,11 @@ func (s *State) Wrote(user, by event.Principal, at event.Time) bool {
 
 // Former returns event.MessageImported.Former for a message.
 func (s *State) Former(author event.Principal, at event.Time) bool {
-	return s.Uses(event.Format03) && !s.Wrote(author, author, at) && s.Dir.User(author) != nil
+	return !s.Wrote(author, author, at) && s.Dir.User(author) != nil
 }
 
-// Plan returns an empty plan of the directory. Before format 0.3 it ignores ids.
-func (s *State) Plan() *plan.Plan {
-	if s.Uses(event.Format03) {
-		return plan.NewPlan(s.Dir).WithPeople(&s.PeopleTable)
-	}
-	return plan.NewPlan(s.Dir)
-}
+// Plan returns an empty plan of the directory.
+func (s *State) Plan() *plan.Plan { return plan.NewPlan(s.Dir).WithPeople(&s.PeopleTable) }
 
 // MayRename refuses a change of an address in a pool that cannot record it yet.
 func (s *State) MayRename() error { return s.CheckFormat(&event.UserRenamed{}) }

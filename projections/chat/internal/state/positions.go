@@ -133,9 +133,6 @@ func (s *State) sipSessions(user event.Principal, room event.RoomID, skip func(S
 
 // ViewOf returns how far a user's devices have received a room, as one of them sees it. isOwn picks its session.
 func ViewOf(s *State, m *Mark, endpoint event.Endpoint, isOwn func(Session) bool) received.View {
-	if !s.Uses(event.Format06) {
-		return received.View{Position: s.positionOfDevices(m)}
-	}
 	open := s.sipSessions(m.User, m.Room, isOwn)
 	return PositionsOf(m).ViewOf(DeviceOf(s, endpoint), open, s.LastMessage(m.Room))
 }

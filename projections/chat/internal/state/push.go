@@ -27,12 +27,8 @@ func (s *State) setPush(save Saver, p PushSubscription) {
 	}
 }
 
-// PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired, and before format 0.4 they
-// may have ended.
+// PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired.
 func (s *State) PushSubscriptions(user event.Principal) iter.Seq[PushSubscription] {
-	if !s.Uses(event.Format04) {
-		return s.pushSettings(user)
-	}
 	return func(yield func(PushSubscription) bool) {
 		for in := range s.SignIns(user) {
 			if in.Push != "" && !yield(PushSubscription{User: in.User, SignIn: in.SignIn, Content: in.Push}) {

@@ -1,26 +1,12 @@
 package state
 
-import (
-	"iter"
-
-	"parley/log/event"
-)
+import "parley/log/event"
 
 // Until a pool uses format 0.4, a Web Push subscription is a setting of the category event.PushSetting, as release 0.3
 // stores it. The instance of the setting is the id of the sign-in.
 
 func (p *PublishedSetting) pushSubscription() PushSubscription {
 	return PushSubscription{User: p.User, SignIn: SignInIDOf(p.Instance), Content: p.Content}
-}
-
-func (s *State) pushSettings(user event.Principal) iter.Seq[PushSubscription] {
-	return func(yield func(PushSubscription) bool) {
-		for p := range s.Settings(user) {
-			if p.Category == event.PushSetting && !yield(p.pushSubscription()) {
-				return
-			}
-		}
-	}
 }
 
 // migratePushSettings moves the subscriptions from the settings to their sign-ins, once the pool uses format 0.4. It

@@ -26,18 +26,18 @@ type ChangeAdmin struct {
 type RecordRead struct {
 	What     string
 	Filter   string
-	OnlyRoom event.RoomID // as in the event; since format 0.3
+	OnlyRoom event.RoomID // as in the event
 	Purpose  string       // the same
 	Shown    *[]event.Hit // the same; nil: not listed. A pointer, so that commands can be compared
 
-	Credential event.Credential // as in the event; since format 0.5
+	Credential event.Credential // as in the event
 	Address    string           // the same
 
-	Disclosed *event.Disclosure // as in the event; since format 0.4
+	Disclosed *event.Disclosure // as in the event
 
-	Items *[]event.ReviewItem // the review items that are displayed; since format 0.5
+	Items *[]event.ReviewItem // the review items that are displayed
 
-	Excerpts *[]event.FileHit // the files of which excerpts are shown; since format 0.7
+	Excerpts *[]event.FileHit // the files of which excerpts are shown
 }
 
 func (m *RecordRead) Code(c *wire.Coder) {
@@ -91,7 +91,7 @@ type RevokeToken struct {
 const (
 	MaxTokens      = 1000
 	maxFilterBytes = 4096      // of a recorded query
-	maxReadBytes   = 256 << 10 // of the query of a read, since format 0.3: thousands of names
+	maxReadBytes   = 256 << 10 // of the query of a read: thousands of names
 	TokenHashBytes = 32
 )
 
@@ -123,11 +123,7 @@ func (d Decider) RecordRead(c *RecordRead) (rules.Decision, error) {
 	if err := rules.CheckTitle("request", c.What, rules.MaxNameCharacters); err != nil {
 		return rules.Decision{}, err
 	}
-	most := maxFilterBytes
-	if d.State.Uses(event.Format03) {
-		most = maxReadBytes
-	}
-	if err := rules.CheckLine("the query of the request", c.Filter, most); err != nil {
+	if err := rules.CheckLine("the query of the request", c.Filter, maxReadBytes); err != nil {
 		return rules.Decision{}, err
 	}
 	if err := rules.CheckLine("the purpose", c.Purpose, rules.MaxDescriptionBytes); err != nil {

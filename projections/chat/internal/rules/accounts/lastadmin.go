@@ -26,7 +26,7 @@ func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
 	}
 	configured := rules.AdministratorsIn(d.Configured)
 	if d.Proven == 0 && d.State.Dir.User(d.By) == nil {
-		configured = append(configured, d.By) // in case its node has release 0.3, which sends no list
+		configured = append(configured, d.By) // such a caller can only have a credential in the configuration
 	}
 	before := d.State.Administrators(configured, d.Env.At)
 	if len(before) == 0 {

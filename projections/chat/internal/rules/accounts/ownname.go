@@ -24,9 +24,6 @@ func CheckNameless(s *state.State, user event.Principal) error {
 		return refusal.Refuse(refusal.CodeForbidden, "only an administrator can change your name")
 	case u.Info.Origin.Directory != "":
 		return refusal.Refuse(refusal.CodeForbidden, "your name comes from the directory: ask an administrator")
-	case !s.Uses(event.Format06):
-		return refusal.Refuse(refusal.CodeUnsupported,
-			"this needs format 0.6; when all nodes have it, run `parley pool upgrade finish`")
 	}
 	return nil
 }

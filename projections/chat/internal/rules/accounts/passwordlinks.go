@@ -63,8 +63,8 @@ const resetPause = event.Time(5 * time.Minute)
 func MayResetPassword(s *state.State, u *state.User) bool {
 	_, singleSignOn := s.Binding(u.URI)
 	isLocal := !directory.NoSecret(&u.Secret) && u.Info.Origin.Directory == "" && !singleSignOn
-	factorGuardsAll := s.EverybodyNeedsFactor() && s.Uses(event.Format07) // a leader of 0.6 would refuse the link
-	return isLocal && !u.Info.Bot && s.Reg.Admin(u.URI) == 0 && (s.Enrolments.Get(u.URI) == nil || factorGuardsAll)
+	skipsFactor := s.Enrolments.Get(u.URI) != nil && !s.EverybodyNeedsFactor()
+	return isLocal && !u.Info.Bot && s.Reg.Admin(u.URI) == 0 && !skipsFactor
 }
 
 func (d Decider) ResetPassword(c *chatcmd.ResetPassword) (rules.Decision, error) {

@@ -12,9 +12,6 @@ import (
 
 // planRename adds the new address of one account to an empty plan.
 func planRename(s *state.State, what string, p *plan.Plan, was, to event.Principal) error {
-	if err := s.MayRename(); err != nil {
-		return err
-	}
 	if to.Parked() {
 		return state.Faulty(what, plan.Refuse(plan.Invalid, "D1", to, "nobody can use the address %s", to))
 	}

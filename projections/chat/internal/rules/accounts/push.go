@@ -4,15 +4,12 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
-	"parley/projections/chat/internal/rules/rooms"
-	"parley/projections/chat/internal/state"
 )
 
 // MaxPushBytes limits a stored Web Push subscription.
 const MaxPushBytes = 16 << 10
 
-// SubscribePush gives a sign-in of By a Web Push subscription, or removes it if Sealed is empty. Get the command from
-// State.PushCommand.
+// SubscribePush gives a sign-in of By a Web Push subscription, or removes it if Sealed is empty.
 type SubscribePush struct {
 	SignIn event.SignInID `wire:"1"`
 	Sealed string         `wire:"2"`
@@ -37,22 +34,4 @@ func (d Decider) SubscribePush(c *SubscribePush) (rules.Decision, error) {
 	}
 	subscribed := &event.PushSubscribed{SignIn: c.SignIn, Secret: event.Secret{Sealed: []byte(c.Sealed)}}
 	return d.One("", subscribed, rules.Result{})
-}
-
-// PushCommand returns the command with which p.User stores a subscription, or removes it if its content is empty.
-func PushCommand(s *state.State, p state.PushSubscription) rules.Command {
-	if !s.Uses(event.Format04) {
-		return pushSettingCommand(s, p)
-	}
-	return &SubscribePush{SignIn: p.SignIn, Sealed: p.Content}
-}
-
-func pushSettingCommand(s *state.State, p state.PushSubscription) rules.Command {
-	instance, _ := signInNumber(p.SignIn)
-	if p.Content == "" {
-		return &rooms.RemoveSetting{Category: event.PushSetting, Instance: instance}
-	}
-	old, _ := s.Setting(p.User, event.PushSetting, instance)
-	setting := event.Setting{Category: event.PushSetting, Instance: instance, Version: old.Version, Content: p.Content}
-	return &rooms.PublishSetting{Setting: setting}
 }

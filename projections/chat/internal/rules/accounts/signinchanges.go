@@ -12,11 +12,9 @@ func MarkSignInChanges(s *state.State, events []event.Draft) {
 	for i := range events {
 		switch v := events[i].Event.(type) {
 		case *event.UserCreated:
-			v.NewPassword = s.Uses(event.Format05) && !directory.NoSecret(&v.Secret)
+			v.NewPassword = !directory.NoSecret(&v.Secret)
 		case *event.UserChanged:
-			if s.Uses(event.Format05) {
-				markUserChange(s, v)
-			}
+			markUserChange(s, v)
 		}
 	}
 }

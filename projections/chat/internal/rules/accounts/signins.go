@@ -46,7 +46,7 @@ type SignIn struct {
 	Subject string            `wire:"10"`
 	Factor  state.FactorProof `wire:"11"`
 
-	// With event.DoorProvider, since format 0.5:
+	// With event.DoorProvider:
 	RefreshToken []byte        `wire:"12"` // encrypted
 	Renewal      state.Renewal `wire:"13"`
 
@@ -183,13 +183,13 @@ func refuseOldPassword(user event.Principal) error {
 
 // endSignIn adds the events that end one sign-in and its sessions in rooms.
 func (d Decider) endSignIn(events []event.Draft, x *state.SignedIn, why event.SignOutReason) []event.Draft {
-	if x.Proof != "" {
+	if x.Proof != "" { // it is stored as a setting
 		instance, _ := signInNumber(x.SignIn)
-		events = append(events, d.settingRemoved(x.User, instance))
+		removed := d.Draft("", &event.SettingRemoved{Category: state.SignInSetting, Instance: instance})
+		removed.By = x.User
+		events = append(events, removed)
 	}
-	if d.State.Uses(event.Format03) {
-		events = append(events, d.Draft("", &event.SignedOut{User: x.User, SignIn: x.SignIn, Reason: why}))
-	}
+	events = append(events, d.Draft("", &event.SignedOut{User: x.User, SignIn: x.SignIn, Reason: why}))
 	for in := range d.State.SessionsOf(x.User) {
 		if in.Endpoint == x.Endpoint && (x.Door != event.DoorSIP || in.Node == x.Node) {
 			events = append(events, d.Parted(&in, event.PartSignedOut))
@@ -205,13 +205,8 @@ func (d Decider) SignOut(c *SignOut) (rules.Decision, error) {
 	if d.State.Dir.User(c.User) == nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot sign out: there is no user %q", c.User).About(c.User)
 	}
-	if c.ID == "" {
-		var out rules.Decision
-		if d.State.Uses(event.Format03) {
-			out.Events = append(out.Events, d.Draft("", &event.SignedOut{User: c.User, Reason: event.SignOutAsked}))
-			return out, nil // Decide adds what follows from it
-		}
-		return out, d.endAccess(&out, []event.Principal{c.User})
+	if c.ID == "" { // Decide adds what follows from it
+		return d.One("", &event.SignedOut{User: c.User, Reason: event.SignOutAsked}, rules.Result{})
 	}
 	if x := d.State.FindSignIn(c.User, event.SignInID(c.ID)); x != nil {
 		return rules.Decision{Events: d.endSignIn(nil, x, event.SignOutAsked)}, nil

@@ -134,9 +134,6 @@ func (r *replay) follow(e event.Draft) error {
 
 // createGuest enables the account only once it is denied, so that it could read no other room at any event of the log.
 func (r *replay) createGuest(created *event.UserCreated) error {
-	if err := r.now.CheckFormat(created); err != nil {
-		return err
-	}
 	if err := checkAccount(r.now, created.User, &created.Info); err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ type PauseFeed struct {
 	Feed, Reason string `wire:"1,2"`
 }
 
-// ResumeFeed ends a pause. Before format 0.3 it also does what ReleaseFeed does.
+// ResumeFeed ends a pause.
 type ResumeFeed struct {
 	Feed string `wire:"1"`
 }
@@ -214,7 +214,7 @@ func (d Decider) RemoveFeed(c *RemoveFeed) (rules.Decision, error) {
 			return rules.Decision{}, err
 		}
 	}
-	if f.Refused > 0 && d.State.Uses(event.Format03) {
+	if f.Refused > 0 {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
 			"cannot remove feed %s: its archive lacks %s that the server has refused; "+
 				"archive them or give them up first, as `parley feed status %[1]s` says",
@@ -244,11 +244,10 @@ func (d Decider) PauseFeed(c *PauseFeed) (rules.Decision, error) {
 
 func (d Decider) ResumeFeed(c *ResumeFeed) (rules.Decision, error) {
 	f, err := d.activeFeed("resume the feed", c.Feed)
-	still := f.Refused > 0 && d.State.Uses(event.Format03)
-	if err != nil || !f.Paused && (f.Refused == 0 || still) {
+	if err != nil || !f.Paused {
 		return rules.Decision{}, err
 	}
-	return d.One("", &event.FeedResumed{Feed: c.Feed, StillRefused: still}, rules.Result{})
+	return d.One("", &event.FeedResumed{Feed: c.Feed, StillRefused: f.Refused > 0}, rules.Result{})
 }
 
 func (d Decider) ReleaseFeed(c *ReleaseFeed) (rules.Decision, error) {
@@ -270,13 +269,9 @@ func (d Decider) ReleaseFeed(c *ReleaseFeed) (rules.Decision, error) {
 	return d.One("", &event.FeedReleased{Feed: c.Feed, Mails: c.Mails, Reason: c.Reason}, rules.Result{})
 }
 
-// cutFormat returns the format of the files of a cut that begins now.
-func (d Decider) cutFormat() string {
-	if d.State.Uses(event.Format03) {
-		return event.Format03
-	}
-	return ""
-}
+// cutFormat is the format that the event of every new cut names. Verifiers take any other one for an alteration. Fold
+// derives the form of the files from it, and from the format of the pool.
+const cutFormat = event.Format03
 
 func (d Decider) ClaimFeed(c *ClaimFeed) (rules.Decision, error) {
 	if err := rules.CheckFeedName(c.Feed); err != nil {
@@ -325,7 +320,7 @@ func (d Decider) CutFeed(c *CutFeed) (rules.Decision, error) {
 	if err != nil {
 		return rules.Decision{}, err
 	}
-	return d.One("", &event.FeedCut{Feed: c.Feed, Epoch: c.Epoch, First: c.First, Last: c.Last, Format: d.cutFormat()},
+	return d.One("", &event.FeedCut{Feed: c.Feed, Epoch: c.Epoch, First: c.First, Last: c.Last, Format: cutFormat},
 		rules.Result{Epoch: f.Epoch, First: uint64(c.First), Last: uint64(c.Last)})
 }
 
@@ -349,7 +344,8 @@ func (d Decider) ShrinkCut(c *ShrinkCut) (rules.Decision, error) {
 			c.Feed, plain.Count(has, "event"), f.CutFirst, f.CutLast)
 	}
 	last := f.CutFirst + event.Offset(c.MaxEvents) - 1
-	return d.One("", &event.FeedCut{Feed: c.Feed, Epoch: f.Epoch, First: f.CutFirst, Last: last, Smaller: true, Format: d.cutFormat()}, rules.Result{First: uint64(f.CutFirst), Last: uint64(last)})
+	cut := &event.FeedCut{Feed: c.Feed, Epoch: f.Epoch, First: f.CutFirst, Last: last, Smaller: true, Format: cutFormat}
+	return d.One("", cut, rules.Result{First: uint64(f.CutFirst), Last: uint64(last)})
 }
 
 // ReceiptFeed closes the open cut. A receipt for a feed that was paused meanwhile is accepted: the range is delivered.

@@ -47,7 +47,7 @@ func (d Decider) StartNode(c *StartNode) (rules.Decision, error) {
 		inc = n.Incarnation + 1
 	}
 	started := &event.NodeStarted{Incarnation: inc, Version: c.Version}
-	if c.SkipIDsAt != 0 && !d.State.Outdated() { // the node starts again when the format is raised
+	if c.SkipIDsAt != 0 && d.State.CanStore(&event.NodeStarted{IDFloor: 1}) {
 		started.IDFloor = d.precautionaryIDFloor(c.SkipIDsAt)
 	}
 	return d.One("", started, rules.Result{Epoch: uint64(inc)})

@@ -52,10 +52,6 @@ func (d Decider) RecordSettings(c *chatcmd.RecordSettings) (rules.Decision, erro
 // checkGoneFromFiles refuses the removal of a feed of the configuration files, unless the running nodes have recorded
 // that they lack it.
 func (d Decider) checkGoneFromFiles(f *state.Feed) error {
-	const what = "cannot remove feed %s: the nodes' configuration files define it; "
-	if !d.State.Uses(event.Format05) {
-		return refusal.Refuse(refusal.CodeConflict, what+"remove it there", f.Name)
-	}
 	var having []string
 	for n := range d.State.Nodes() {
 		settings := d.State.NodeSettings(n.ID)
@@ -64,8 +60,9 @@ func (d Decider) checkGoneFromFiles(f *state.Feed) error {
 		}
 	}
 	if len(having) > 0 {
-		return refusal.Refuse(refusal.CodeConflict, what+"remove it there, restart %s, and repeat this command",
-			f.Name, strings.Join(having, ", "))
+		const text = "cannot remove feed %s: the nodes' configuration files define it; " +
+			"remove it there, restart %s, and repeat this command"
+		return refusal.Refuse(refusal.CodeConflict, text, f.Name, strings.Join(having, ", "))
 	}
 	return nil
 }

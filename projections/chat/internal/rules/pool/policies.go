@@ -32,7 +32,7 @@ type GrantPolicy struct {
 	Users []event.Principal `wire:"1"`
 	Scope event.Scope       `wire:"2"`
 
-	GroupsAndUnits []event.Principal `wire:"3"` // since format 0.7
+	GroupsAndUnits []event.Principal `wire:"3"`
 }
 
 // SetConfiguration creates or replaces the configuration of a scope.

@@ -37,7 +37,8 @@ type RemoveEndpoint struct {
 
 // RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
-// The event gets an id floor and a timeline. The oldest formats have neither, so an outdated pool is raised with it.
+// The event gets an id floor and a timeline. A pool whose format cannot store them gets event.PreviousFormat with the
+// event, whichever release its members run. Other outdated pools wait for RaiseFormat.
 type RecordRecovery struct {
 	Recovery event.PoolRecovered
 	// ExtendsLoss records only that the lost nodes of an earlier recovery went on after it.
@@ -140,7 +141,7 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	recovered.IDFloor = d.recoveryIDFloor(recovered.IDFloor)
 	recovered.Timeline = d.nextTimeline(recovered.Timeline)
 	events := []event.Draft{d.Draft("", &recovered)}
-	if d.State.Outdated() {
+	if d.State.Outdated() && !d.State.CanStore(&recovered) {
 		events = append(events, d.Draft("", &event.FormatRaised{Format: event.PreviousFormat}))
 	}
 	return rules.Decision{Events: events}, nil

@@ -42,10 +42,6 @@ func (d Decider) checkCategory(id event.CategoryID, info *event.CategoryInfo) er
 			"cannot save category %q: another category has this name",
 			info.Name).Breaks("R12", "").InField("name")
 	}
-	if _, taken := d.State.RoomByName(info.Name); taken && !d.State.Uses(event.Format05) {
-		return refusal.Refuse(refusal.CodeConflict,
-			"cannot save category %q: a room has this name", info.Name).Breaks("R12", "").InField("name")
-	}
 	if err := rules.CheckText("the description of the category", info.Description, rules.MaxNameCharacters); err != nil {
 		return refusal.AsRefusal(err).InField("description")
 	}

@@ -93,7 +93,7 @@ func (d Decider) Correct(c *Correct) (rules.Decision, error) {
 		MessageID: old.MessageID, Offset: old.Offset, At: old.At, Withdrawn: c.Withdraw, First: old.Replaces.Original(),
 	})
 	for _, e := range out.Events {
-		if posted, ok := e.Event.(*event.Posted); ok && d.State.Uses(event.Format06) {
+		if posted, ok := e.Event.(*event.Posted); ok {
 			posted.OtherSender = old.Bot != posted.Endpoint.IsBot()
 		}
 	}

@@ -345,7 +345,7 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 // uploader wrote at that time.
 func (d Decider) checkUploadsNotHeld(c *RemoveFiles) error {
 	if len(c.Unposted) != len(c.Files) {
-		return nil // the caller is a node of release 0.2, which cannot tell which files were posted
+		return nil // the command names no such upload
 	}
 	for _, keep := range d.State.KeepsOfUploads(c.Room) {
 		for i, file := range c.Files {

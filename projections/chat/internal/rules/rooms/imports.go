@@ -21,8 +21,8 @@ const RuleImport = "R17"
 // room's next command.
 //
 // The state does not know which messages a room has, so the caller leaves these out with history.Timeline.Sift. A message
-// then keeps its id if that is above the room's newest, and gets the next one otherwise. A command that is not sifted, and any
-// in a pool before format 0.3, must ascend by id; it skips the messages whose id is not above the room's newest.
+// then keeps its id if that is above the room's newest, and gets the next one otherwise. A command that is not sifted
+// must ascend by id; it skips the messages whose id is not above the room's newest.
 type ImportMessages struct {
 	Room     event.RoomID      `wire:"1"`
 	Source   string            `wire:"2"` // the pool they come from
@@ -62,7 +62,7 @@ type ImportedMessage struct {
 	Hidden    bool // from users
 	Bot       bool // it was sent with a token
 
-	VersionOf uint64 // with Hidden: as in the event, an id of the room. It is ignored before format 0.6
+	VersionOf uint64 // with Hidden: as in the event, an id of the room
 }
 
 func (m *ImportedMessage) code(c *wire.Coder) {
@@ -112,11 +112,11 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 			return rules.Decision{}, f
 		}
 	}
-	t, anyOrder := d.State.Tally(c.Room), c.Sifted && d.State.Uses(event.Format03)
-	if c.Sifted && (c.After != t.Imported || !anyOrder && len(c.Messages) > 0 && c.Messages[0].ID <= t.LastMessage) {
+	t := d.State.Tally(c.Room)
+	if c.Sifted && c.After != t.Imported {
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeConflict, "cannot import the messages: room %q has got others since they were compared with it; try again", r.Info.Name).Breaks(RuleImport, "")
 	}
-	if !anyOrder && len(c.Messages) > 0 && d.State.IDFloor() != 0 { // such a command keeps the ids of its file
+	if !c.Sifted && len(c.Messages) > 0 && d.State.IDFloor() != 0 { // such a command keeps the ids of its file
 		const text = "cannot import into room %q with the ids of the file: the pool was restored or recovered"
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeConflict, text, r.Info.Name).Breaks(RuleImport, "")
 	}
@@ -135,21 +135,19 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 		case m.VersionOf != 0 && (!m.Hidden || m.Replaces.Any() || m.VersionOf > t.LastMessage):
 			const text = "message %d: an older version must be hidden, replace nothing, and name a message of the room"
 			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, text, m.ID))
-		case !anyOrder && m.ID <= before:
+		case !c.Sifted && m.ID <= before:
 			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, "message %d comes after message %d; sort the messages by id", m.ID, before))
 		case ids.given[version{m.ID, m.PostedAt}] != nil:
 			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, "message %d is there twice; give each message of a room another id", m.ID))
-		case anyOrder || m.ID > t.LastMessage:
+		case c.Sifted || m.ID > t.LastMessage:
 			e := &event.MessageImported{MessageID: m.ID, Author: m.Author, PostedAt: m.PostedAt, Alert: m.Alert, Traits: m.Traits,
 				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin,
-				Former: d.State.Former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions, Bot: m.Bot}
-			if d.State.Uses(event.Format05) && (e.Former || d.State.Dir.User(m.Author) == nil) {
+				Former: d.State.Former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions, Bot: m.Bot,
+				VersionOf: m.VersionOf}
+			if e.Former || d.State.Dir.User(m.Author) == nil {
 				_, e.AuthorName = d.State.Author(m.Author, m.PostedAt)
 			}
-			if d.State.Uses(event.Format06) {
-				e.VersionOf = m.VersionOf
-			}
-			if anyOrder {
+			if c.Sifted {
 				ids.answer(e, m)
 				ids.number(e, m)
 			}

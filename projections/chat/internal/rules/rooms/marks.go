@@ -26,14 +26,14 @@ const (
 	MarkNotify
 )
 
-// ChangeMark changes a mark of By. Give the command that MarkCommand makes of it.
+// ChangeMark changes a mark of By.
 type ChangeMark struct {
 	Room    event.RoomID `wire:"1"`
 	Change  MarkChange   `wire:"2"`
 	Read    uint64       `wire:"3"`
 	Skipped []uint64     `wire:"4"`
 	Notify  event.Notify `wire:"5"`
-	Seen    []uint64     `wire:"6"` // only from format 0.4 on
+	Seen    []uint64     `wire:"6"`
 }
 
 // changedMark returns a mark after a change, and whether it differs.
@@ -51,16 +51,14 @@ func changedMark(s *state.State, old state.Mark, c *ChangeMark) (m state.Mark, d
 		switch listed := s.Listed(&room, m.User); {
 		case listed && room.Info.Direct != 0: // a new message has brought it back
 			m.Standing = ""
-		case listed && !m.Opened && s.Uses(event.Format06): // a look at an old message makes nothing unread
+		case listed && !m.Opened: // a look at an old message makes nothing unread
 			m.Read = s.Earlier(m.Room, m.User)
-		case !listed && !m.Opened && c.Change == MarkVisit && s.Uses(event.Format03):
+		case !listed && !m.Opened && c.Change == MarkVisit:
 			m.Standing = event.StandingVisitor
 		}
 		m.Skipped = slices.DeleteFunc(slices.Clone(m.Skipped), func(id uint64) bool { return id <= c.Read }) // this device has been there
 		state.AdvanceMark(&m, min(c.Read, room.LastMessage), c.Skipped)
-		if s.Uses(event.Format04) {
-			state.SeeMark(&m, c.Seen, room.LastMessage)
-		}
+		state.SeeMark(&m, c.Seen, room.LastMessage)
 	case MarkForget:
 		m.Opened, m.Read, m.Skipped, m.Seen, m.Standing = false, 0, nil, nil, ""
 	case MarkJoin:

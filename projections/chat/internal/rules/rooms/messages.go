@@ -38,7 +38,7 @@ type Post struct {
 	Title string
 	Links []event.Link
 
-	Followers []event.Principal // of a reply: who follows its thread from now on. Since format 0.5
+	Followers []event.Principal // of a reply: who follows its thread from now on
 }
 
 func (m *Post) Code(c *wire.Coder) {
@@ -63,7 +63,7 @@ type ReadHistory struct {
 	UpTo uint64       `wire:"4"`
 
 	// Counted says that the caller has limited the number of messages from From to UpTo, so that the range is not shortened,
-	// however many ids it has. Since format 0.3.
+	// however many ids it has.
 	Counted bool `wire:"5"`
 }
 
@@ -82,12 +82,12 @@ type SearchMessages struct {
 	Limit uint64         `wire:"3"`
 	Found uint64         `wire:"4"`
 
-	Shown      []event.Hit `wire:"5"` // in Rooms; since format 0.3
+	Shown      []event.Hit `wire:"5"` // in Rooms
 	Everywhere bool        `wire:"6"` // as in the event; Rooms may be empty then
-	HasFile    bool        `wire:"7"` // as in the event; it is recorded since format 0.5
-	Important  bool        `wire:"8"` // the same, since format 0.6
+	HasFile    bool        `wire:"7"` // as in the event
+	Important  bool        `wire:"8"` // as in the event
 
-	Contents bool            `wire:"9"`  // as in the event; since format 0.7
+	Contents bool            `wire:"9"`  // as in the event
 	Excerpts []event.FileHit `wire:"10"` // the same
 }
 
@@ -366,7 +366,7 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 		return rules.Decision{}, err
 	}
 	query := c.Query
-	if query.Match == event.MatchBoolean && d.State.Uses(event.Format05) { // a removal never has operators
+	if query.Match == event.MatchBoolean { // a removal never has operators
 		query.Match = event.MatchAll
 	}
 	if err := checkQuery("search", &query); err != nil {
@@ -403,7 +403,7 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 			hits = append(hits, h)
 		}
 	}
-	if len(c.Shown) > 0 { // else the pool does not write them yet
+	if len(c.Shown) > 0 {
 		found = uint64(len(hits))
 	}
 	if len(shown) == 0 { // the event still says which rooms were searched
@@ -414,6 +414,6 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 		room = shown[0]
 	}
 	return d.One(room, &event.MessageSearched{Endpoint: d.Endpoint, Rooms: shown, Query: c.Query, Limit: c.Limit, Found: found,
-		Shown: hits, Everywhere: c.Everywhere, HasFile: c.HasFile && d.State.Uses(event.Format05),
-		Important: c.Important && d.State.Uses(event.Format06), Contents: c.Contents, Excerpts: c.Excerpts}, out)
+		Shown: hits, Everywhere: c.Everywhere, HasFile: c.HasFile,
+		Important: c.Important, Contents: c.Contents, Excerpts: c.Excerpts}, out)
 }

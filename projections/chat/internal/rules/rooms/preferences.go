@@ -92,7 +92,7 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 	if err := checkPreferences(&p); err != nil || bytes.Equal(wire.Marshal(&p), wire.Marshal(&old)) {
 		return rules.Decision{}, err
 	}
-	p.ErasableWords = len(p.Words) > 0 && d.State.Uses(event.Format06)
+	p.ErasableWords = len(p.Words) > 0
 	return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
 }
 

@@ -70,7 +70,7 @@ func (d Decider) readRepliesByMarker(marker *state.PublishedSetting, content roo
 // shows them in the room. It returns no event if there are none.
 func (d Decider) readReplies(user event.Principal, room *state.Room, after, upTo uint64) []event.Draft {
 	isRead := func(folded [2]uint64) bool { return folded[0] <= upTo }
-	if upTo <= after || !d.State.Uses(event.Format06) || !slices.ContainsFunc(room.Folded(after), isRead) {
+	if upTo <= after || !slices.ContainsFunc(room.Folded(after), isRead) {
 		return nil
 	}
 	marker := event.ThreadMarker{Room: room.ID, Read: upTo, After: after}

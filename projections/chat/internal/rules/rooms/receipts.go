@@ -54,9 +54,7 @@ func (d Decider) receivedBy(group *chatcmd.ReceiptGroup) *event.Received {
 	}
 	for _, device := range devices {
 		e.Users = append(e.Users, device.User)
-		if d.State.Uses(event.Format07) {
-			e.Devices = append(e.Devices, uint64(device.Device))
-		}
+		e.Devices = append(e.Devices, uint64(device.Device))
 	}
 	return e
 }

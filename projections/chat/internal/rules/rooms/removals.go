@@ -113,7 +113,7 @@ func (d Decider) ascendInLog(list []event.Offset) bool {
 
 // hasErasableTexts reports whether an id can be that of a room, or stands for the profiles, which have none.
 func (d Decider) hasErasableTexts(room event.RoomID) bool {
-	return event.IsGUID(string(room)) || room == "" && d.State.Uses(event.Format05)
+	return event.IsGUID(string(room)) || room == ""
 }
 
 // checkListed refuses an invalid list of messages. The state can only check that the ids and offsets may exist and ascend
@@ -194,7 +194,7 @@ func (d Decider) ClearRoom(c *ClearRoom) (rules.Decision, error) {
 	keeps := upTo(until, d.State.Keeps(c.Room))
 	if len(keeps) == 0 {
 		e := &event.MessagesRemoved{Until: until}
-		if d.State.Uses(event.Format03) && until < d.LogTime() {
+		if until < d.LogTime() {
 			e.UpTo = c.UpTo
 		}
 		return d.One(c.Room, e, done)

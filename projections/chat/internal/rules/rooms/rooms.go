@@ -71,10 +71,6 @@ func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) 
 			"cannot save room %q: another room has this name",
 			info.Name).Breaks("R12", "").InField("name")
 	}
-	if _, taken := d.State.CategoryByName(info.Name); taken && !d.State.Uses(event.Format05) {
-		return refusal.InRoom(id, refusal.CodeConflict,
-			"cannot save room %q: a category has this name", info.Name).Breaks("R12", "").InField("name")
-	}
 	if err := rules.CheckText("the description of the room", info.Description, rules.MaxNameCharacters); err != nil {
 		return refusal.AsRefusal(err).InField("description")
 	}
@@ -175,7 +171,7 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 		}
 	}
 	created := &event.RoomCreated{Info: info, Access: access, FormerMembers: c.FormerMembers}
-	created.NewTopic, created.NewDescription = d.retold(&event.RoomInfo{}, &info)
+	created.NewTopic, created.NewDescription = retold(&event.RoomInfo{}, &info)
 	out, err := d.One(id, created, rules.Result{Room: id})
 	if !c.Imported {
 		out.Events = d.invite(out.Events, id, &info, cat, access)
@@ -183,10 +179,9 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 	return out, err
 }
 
-// retold says which texts of a room are new. In format 0.3 an event must say so, because readers may not have the texts before it.
-func (d Decider) retold(old, now *event.RoomInfo) (topic, description bool) {
-	says := d.State.Uses(event.Format03)
-	return says && old.Topic != now.Topic, says && old.Description != now.Description
+// retold says which texts of a room are new. An event must say so, because readers may not have the texts before it.
+func retold(old, now *event.RoomInfo) (topic, description bool) {
+	return old.Topic != now.Topic, old.Description != now.Description
 }
 
 func Or[T ~string](v, def T) T {
@@ -268,7 +263,7 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 		access = d.fitting(r.ID, &info, cat, access, roles)
 	}
 	change := &event.RoomChanged{Info: info, Access: access}
-	change.NewTopic, change.NewDescription = d.retold(&r.Info, &info)
+	change.NewTopic, change.NewDescription = retold(&r.Info, &info)
 	out, err := d.One(c.ID, change, rules.Result{Room: c.ID})
 	if moves || info.Disabled || info.Privacy != r.Info.Privacy || len(access) > 0 {
 		out.Events = d.Kick(out.Events, r.ID, &info, cat, roles)

@@ -41,9 +41,6 @@ func (d Decider) PublishSetting(c *PublishSetting) (rules.Decision, error) {
 		return rules.Decision{}, err
 	}
 	switch {
-	case p.Category == event.PushSetting && d.State.Uses(event.Format04):
-		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
-			"the pool has just finished its upgrade; subscribe again")
 	case len(p.Content) > MaxSettingBytes:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot publish setting %s/%d: it has %d bytes; the maximum is %d", p.Category, p.Instance, len(p.Content), MaxSettingBytes)
 	case !utf8.ValidString(p.Content):
@@ -73,11 +70,11 @@ func (d Decider) placeFor(p, old *state.PublishedSetting) error {
 			return err
 		}
 	}
-	what, limit := classOf(d.State, p)
+	what, limit := classOf(p)
 	n := 0
 	if old == nil || (old.Room == "") != (p.Room == "") {
 		for other := range d.State.Settings(d.By) {
-			if its, _ := classOf(d.State, &other); its == what {
+			if its, _ := classOf(&other); its == what {
 				n++
 			}
 		}
@@ -89,25 +86,19 @@ func (d Decider) placeFor(p, old *state.PublishedSetting) error {
 }
 
 // classOf says with which others a setting is counted, so that none takes the place of a sign-in.
-func classOf(s *state.State, p *state.PublishedSetting) (what string, limit int) {
+func classOf(p *state.PublishedSetting) (what string, limit int) {
 	switch {
 	case p.Category == state.SignInSetting:
 		return "sign-ins and tokens", 2 * state.MaxBotTokens // Displaced has the limits that users meet
 	case p.Room == "":
 		return "settings", MaxSettings
-	case s.Uses(event.Format03):
-		return "followed rooms and read marks", 2 * state.MaxMarks
 	}
-	return "followed rooms and read marks", MaxSettings
+	return "followed rooms and read marks", 2 * state.MaxMarks
 }
 
 func (d Decider) RemoveSetting(c *RemoveSetting) (rules.Decision, error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err
-	}
-	if c.Category == event.PushSetting && d.State.Uses(event.Format04) { // "not found" would count as success
-		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
-			"the pool has just finished its upgrade; unsubscribe again")
 	}
 	if d.State.FindSetting(d.By, c.Category, c.Instance) == nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot remove the setting: %s has no setting %s/%d", d.By, c.Category, c.Instance)

@@ -38,7 +38,7 @@ func (d Decider) ReportMessage(c *chatcmd.ReportMessage) (rules.Decision, error)
 	pool := event.Meta{By: event.Principal(d.State.PoolURI())}
 	reported := &event.MessageReported{Report: report}
 	events := []event.Draft{{Meta: pool, Event: reported}}
-	if report.Note != "" && d.State.Uses(event.Format06) {
+	if report.Note != "" {
 		reported.Report.Note = ""
 		events = append(events, event.Draft{Meta: pool, Event: &event.ReportNoted{Note: report.Note, ByReporter: true}})
 	}

@@ -28,9 +28,6 @@ const (
 
 // Set decides a SetSupervision.
 func (d Decider) Set(c *chatcmd.SetSupervision) (rules.Decision, error) {
-	if err := d.State.CheckFormat(&event.SupervisionSet{Info: c.Info}); err != nil {
-		return rules.Decision{}, err
-	}
 	if err := rules.CheckTitle("supervision", c.Name, rules.MaxNameCharacters); err != nil {
 		return rules.Decision{}, err
 	}
@@ -61,7 +58,7 @@ func (d Decider) Set(c *chatcmd.SetSupervision) (rules.Decision, error) {
 		return rules.Decision{}, nil
 	}
 	set := &event.SupervisionSet{Supervision: present.ID, Name: present.Name, Info: info}
-	if d.State.Uses(event.Format06) && slices.ContainsFunc(present.Period.Users, d.isRemovedGroupOrUnit) {
+	if slices.ContainsFunc(present.Period.Users, d.isRemovedGroupOrUnit) {
 		// Its people would otherwise stay unsupervised for the rest of the period.
 		set.AtOnce = append(set.AtOnce, added(info.Users, present.Period.Users)...)
 	}

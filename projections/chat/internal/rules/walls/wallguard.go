@@ -56,7 +56,7 @@ func (d Decider) WithWalls(out rules.Decision, c rules.Command) (rules.Decision,
 // staysOnSides refuses to take the caller's own account off a side, unless the caller may change walls. Else a user
 // administrator could step out, read what the wall withholds, and step back in.
 func (d Decider) staysOnSides(next *state.State) error {
-	if !rules.LacksRight(&d.Origin, roles.WallChange) || !d.State.Uses(event.Format04) {
+	if !rules.LacksRight(&d.Origin, roles.WallChange) {
 		return nil
 	}
 	was, is := d.State.SidesOf(d.State.Dir.User(d.By)), next.SidesOf(next.Dir.User(d.By))

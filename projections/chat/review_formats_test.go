@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"slices"
@@ -12,49 +11,39 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// askInFormat files a request in a format, lets change alter its event, and finishes the upgrade. It returns nil if
-// the format does not have the change.
+// askInFormat files a request in a format, lets change alter its event, and raises the pool to the newest format.
 func (o *office) askInFormat(format string, c Command, change func(*event.ApprovalAsked)) *Approve {
-	o.s.state.Head.Format = format
+	o.t.Helper()
+	o.goBackTo(format)
 	ask := &AskApproval{Plan: Plan{Commands: []Command{c}}.Bytes(), Reason: "ticket 7"}
-	d, err := Decide(o.s, Request{Origin: o.ann, Command: ask}, o.env())
+	d, err := o.decide(Request{Origin: o.ann, Command: ask})
 	if err != nil {
-		return nil
+		o.t.Fatal(err)
 	}
 	asked := d.Events[0].Event.(*event.ApprovalAsked)
 	change(asked)
 	o.commit(d.Events)
-	o.s.state.Head.Format = event.Format05
+	o.s.state.Head.Format = event.NewestFormat
 	return &Approve{Approval: event.Offset(d.Result.First), Plan: asked.Plan}
 }
 
 func reword(asked *event.ApprovalAsked) {
-	asked.What = []string{strings.Join(asked.What, " and ") + " in other words"} // release 0.3 had fewer sentences
-	if asked.Reach != "" {
-		asked.Reach = "other words"
-	}
+	asked.What, asked.Reach = []string{strings.Join(asked.What, " and ") + " in other words"}, "other words"
 }
 
 func TestRequestsSurviveOtherWords(t *testing.T) {
-	for _, format := range []string{event.Format03, event.Format05} {
-		approved := 0
-		for _, c := range slices.Concat(guardedChanges, coverageChanges, oversightChanges) {
-			t.Run(format+" "+c.name, func(t *testing.T) {
-				o := newOffice(t)
-				if a := o.askInFormat(format, c.make(o), reword); a != nil {
-					o.must(o.uninvolved(), a)
-					approved++
-				}
-			})
-		}
-		if approved < len(guardedChanges) {
-			t.Errorf("only %d requests of format %s were tried", approved, format)
-		}
+	for _, c := range slices.Concat(guardedChanges, coverageChanges, oversightChanges) {
+		t.Run(c.name, func(t *testing.T) {
+			o := newOffice(t)
+			a := o.askInFormat(event.Format05, c.make(o), reword)
+			o.must(o.uninvolved(), a)
+		})
 	}
 }
 
-// The file has what the code stored for these changes while it still compared words. Never write it again.
-func TestRequestsOfFormat04Survive(t *testing.T) {
+// Such a request has no fingerprints, so nothing shows that it would still do what was asked for. The file has what
+// release 0.4 stored for these changes. Never write it again.
+func TestRequestsFromBeforeFormat05Lapse(t *testing.T) {
 	data, err := os.ReadFile("testdata/requests-0.4.json")
 	if err != nil {
 		t.Fatal(err)
@@ -64,31 +53,38 @@ func TestRequestsOfFormat04Survive(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range slices.Concat(guardedChanges, coverageChanges) {
-		old, exists := stored[c.name]
+		of04, exists := stored[c.name]
 		if !exists {
 			continue
 		}
 		delete(stored, c.name)
-		t.Run(c.name, func(t *testing.T) {
-			o := newOffice(t)
-			a := o.askInFormat(event.Format04, c.make(o), func(asked *event.ApprovalAsked) {
-				if !bytes.Equal(asked.Effect, old.Effect) {
-					t.Errorf("a leader of release 0.4 would let the request to %q lapse", asked.What)
+		for format, change := range map[string]func(*event.ApprovalAsked){
+			event.Format03: func(*event.ApprovalAsked) {},
+			event.Format04: func(a *event.ApprovalAsked) {
+				a.What, a.Reach, a.Effect = of04.What, of04.Reach, of04.Effect
+			},
+		} {
+			t.Run(format+" "+c.name, func(t *testing.T) {
+				o := newOffice(t)
+				command := c.make(o)
+				old := o.askInFormat(format, command, change)
+				approver := o.uninvolved()
+				_, _, err := o.do(approver, old)
+				if err == nil || !strings.Contains(err.Error(), "it has lapsed, so decline it and let") ||
+					!strings.Contains(err.Error(), "a format before 0.5") {
+					t.Fatalf("the approval leads to %v", err)
 				}
-				asked.What, asked.Reach, asked.Effect = old.What, old.Reach, old.Effect
+				o.must(approver, &DropApproval{Approval: old.Approval})
+				o.must(approver, o.ask(o.ann, command))
 			})
-			if a == nil {
-				t.Fatal("the request is refused")
-			}
-			o.must(o.uninvolved(), a)
-		})
+		}
 	}
 	for name := range stored {
 		t.Errorf("the change %q is missing", name)
 	}
 }
 
-func TestRequestsOfEveryFormatLapse(t *testing.T) {
+func TestRequestsOfEarlierFormatsLapseWhenTheyDoMore(t *testing.T) {
 	for name, prepare := range map[string]func(o *office) (asked, meanwhile Command){
 		"a room would also leave a hold": func(o *office) (Command, Command) {
 			return o.move("Chat", 50), &SetHold{Hold: "new", Info: event.HoldInfo{Categories: o.trading()}}
@@ -118,7 +114,7 @@ func TestRequestsOfEveryFormatLapse(t *testing.T) {
 			return tokenFor(user("dan"), 0), &ChangeAdmin{Admin: user("dan"), Roles: rolesNamed(t, roles.Auditor)}
 		},
 	} {
-		for _, format := range []string{event.Format03, event.Format04, event.Format05} {
+		for _, format := range []string{event.Format05, event.PreviousFormat} {
 			t.Run(format+" "+name, func(t *testing.T) {
 				o := newOffice(t)
 				asked, meanwhile := prepare(o)
@@ -128,16 +124,4 @@ func TestRequestsOfEveryFormatLapse(t *testing.T) {
 			})
 		}
 	}
-}
-
-// The removal of a group leaves no revision behind.
-func TestRequestOfFormat04LapsesWhenItDoesMore(t *testing.T) {
-	o := newOffice(t)
-	one, both := event.GroupPrincipal(o.group("one")), event.GroupPrincipal(o.group("both"))
-	team, spare := o.group("team", one, both), o.group("spare", both)
-	held := []event.Principal{event.GroupPrincipal(team), event.GroupPrincipal(spare)}
-	o.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Authors: held}})
-	a := o.askInFormat(event.Format04, o.members(team), func(*event.ApprovalAsked) {})
-	o.must(admin, &RemoveGroup{ID: spare})
-	o.lapses(a, "it would now do more")
 }
