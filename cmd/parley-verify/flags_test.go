@@ -88,11 +88,11 @@ func TestPipeIsNoTerminal(t *testing.T) {
 	}
 }
 
-func TestStandardErrorSaysThatALossIsNotRuledOut(t *testing.T) {
+func TestLinesSayThatALossIsNotRuledOut(t *testing.T) {
 	const stored = "../../compliance/proof/testdata/v0.5.0/"
 	for name, want := range map[string]bool{"selection-before.zip": true, "export-after.zip": false} {
 		code, out, errs := verify("--key", stored+"pool.vkey", stored+name)
-		if code != 0 || strings.Contains(errs, "not ruled out") != want || strings.Contains(out, "not ruled out") {
+		if code != 0 || strings.Contains(out, "not ruled out") != want {
 			t.Errorf("%s: exit code %d\n%s%s", name, code, out, errs)
 		}
 	}

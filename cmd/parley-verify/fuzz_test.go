@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"hash"
-	"io"
 	"io/fs"
 	"maps"
 	"math/rand/v2"
@@ -168,10 +167,9 @@ func FuzzProof(f *testing.F) {
 		if changed && !poolLies && !slices.Contains(toleratesChanges, path.Base(name)) {
 			t.Fatalf("%s passes with a changed file %s", original.name, name)
 		}
-		if report.Wall == nil && report.Supervision == nil && (verdict(report) == "" || inLines(report) == "") {
+		if !strings.Contains(linesFor(report), "proven") {
 			t.Fatal("there is no verdict")
 		}
-		summary(io.Discard, report, false)
 	})
 }
 

@@ -73,7 +73,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		c.printSummary(stdout, outcome)
 	default:
 		c.printLines(stdout, outcome)
-		c.printNotes(stderr, outcome)
+		if outcome.Advice != "" {
+			fmt.Fprintln(stderr, "parley-verify:", outcome.Advice)
+		}
 	}
 	if outcome.Err != nil || len(outcome.Report.Findings) > 0 {
 		return 1

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"parley/compliance/proof"
+	"parley/internal/export/proofcheck"
 	"parley/log/event"
 )
 
@@ -18,12 +19,19 @@ func verify(args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), err.String()
 }
 
+// linesFor returns what a program reads about a proof without findings.
+func linesFor(r *proof.Report) string {
+	var out strings.Builder
+	new(command).printLines(&out, proofcheck.Outcome{Report: r, Verdict: r.Verdict()})
+	return out.String()
+}
+
 // Proofs of every released format stay valid. v1 is from a sandbox that ran for some seconds.
 func TestGolden(t *testing.T) {
 	code, out, errs := verify("--key", "testdata/v1.vkey", "--since", "testdata/v1.since", "testdata/v1")
-	if code != 0 || !strings.HasPrefix(out, "proven in part: feed lyncxml, events 1 to 24, ") || !strings.Contains(out, `"Lobby": 4 events, 1 messages`) ||
+	if code != 0 || !strings.HasPrefix(out, "proven in part: feed lyncxml, events 1 to 24. ") || !strings.Contains(out, `"Lobby": 4 events, 1 messages`) ||
 		!strings.HasSuffix(out, "the checkpoint continues the earlier one\n") || errs != "" ||
-		!strings.Contains(out, "not compared: the contents of the files") || strings.Contains(out, "nothing missing") {
+		!strings.Contains(out, "not compared: the contents of the files") || strings.Contains(out, "Nothing is missing") {
 		t.Errorf("%d\n%s%s", code, out, errs)
 	}
 	if code, out, _ := verify("--quiet", "--key", "testdata/v1.vkey", "testdata/v1"); code != 0 || out != "" {
@@ -40,8 +48,15 @@ func TestGolden(t *testing.T) {
 // v3 is of a feed with the messages of one room, and begins with its third file.
 func TestGoldenTexts(t *testing.T) {
 	code, out, errs := verify("--key", "testdata/v3.vkey", "testdata/v3")
-	for _, s := range []string{"proven: feed few, events 33 to 41, ", `only room "Lobby" (`, "nothing missing that this filter selects",
-		"; not proven: that the file context has all names, categories, sessions and settings of the feed from before event 33\n", "\nleft out by the filter: 7 events, among them 1 messages in 1 rooms\n",
+	first, _, _ := strings.Cut(out, "\n")
+	for _, s := range []string{"proven: feed few, events 33 to 41. ", "From 22 Dec 2026, 10:04:46 UTC",
+		`Only room "Lobby"`, "Nothing is missing from what was selected."} {
+		if !strings.Contains(first, s) {
+			t.Errorf("no %q in the first line: %s", s, first)
+		}
+	}
+	for _, s := range []string{"\nnote: The sender of an archive could omit records from outside its period",
+		"\nleft out by the filter: 7 events, among them 1 messages in 1 rooms\n",
 		`"Lobby": 2 events, 1 messages`} {
 		if code != 0 || !strings.Contains(out, s) || errs != "" {
 			t.Errorf("no %q: %d\n%s%s", s, code, out, errs)
@@ -129,7 +144,7 @@ func TestUsage(t *testing.T) {
 func TestGoldenRotated(t *testing.T) {
 	args := []string{"--witness-key", "testdata/v2.witness.vkey", "--since", "testdata/v2.since", "testdata/v2"}
 	code, out, errs := verify(append([]string{"--key", "testdata/v2.vkey"}, args...)...)
-	for _, s := range []string{"proven in part: feed lyncxml, events 1 to 26, ", "\nkey revoked: ", "a later key of the pool than the one that was given\n", "\nalso signed by witness.example/w1\n"} {
+	for _, s := range []string{"proven in part: feed lyncxml, events 1 to 26. ", "\nkey revoked: ", "a later key of the pool than the one that was given\n", "\nalso signed by witness.example/w1\n"} {
 		if code != 0 || !strings.Contains(out, s) || errs != "" {
 			t.Errorf("no %q: %d\n%s%s", s, code, out, errs)
 		}
@@ -198,25 +213,28 @@ func TestErased(t *testing.T) {
 		said proof.Said
 		want string
 	}{
-		{proof.Said{Compared: true}, "every text as it was posted, order exact"},
-		{proof.Said{Compared: true, Lacks: map[string]int{"names of files": 2}}, "the texts of messages as they were posted, order exact; the files lack what their format, or its earlier form, cannot have: 2 names of files"},
-		{proof.Said{Compared: true, Erased: 1}, "except for 1 message whose text was erased before"},
-		{proof.Said{Compared: true, Erased: 3}, "every text as it was posted except for 3 messages whose texts were erased before"},
-		{proof.Said{Compared: true, Imported: map[event.Principal]int{"admin:zoe": 4}}, "; 4 messages were imported by admin:zoe, and the log does not show who wrote them"},
+		{proof.Said{Compared: true}, "Nothing is missing"},
+		{proof.Said{Compared: true, Lacks: map[string]int{"names of files": 2}}, "cannot contain: 2 names of files"},
+		{proof.Said{Compared: true, Erased: 3}, "\ngap: Messages whose texts were erased, so that only author and " +
+			"time remain: 3.\n"},
+		{proof.Said{Compared: true, Imported: map[event.Principal]int{"admin:zoe": 4}}, "cannot confirm: 4."},
 		{proof.Said{Compared: true, Lost: 2}, "proven in part: "},
-		{proof.Said{Compared: true, Lost: 2}, "the texts of 2 messages were erased from the log after the delivery"},
+		{proof.Said{Compared: true, Lost: 2}, "later erased on the server, so their wording cannot be checked: 2."},
 	} {
-		if v := verdict(&proof.Report{Feed: "f", First: 1, Last: 9, Said: c.said}); !strings.Contains(v, c.want) {
+		if v := linesFor(&proof.Report{Feed: "f", First: 1, Last: 9, Said: c.said}); !strings.Contains(v, c.want) {
 			t.Errorf("no %q: %s", c.want, v)
 		}
 	}
 }
 
-// The first line of a case says which shared files it lacks.
+// The verdict on a case says which shared files it lacks.
 func TestUnshared(t *testing.T) {
-	for want, shared := range map[string]proof.Shared{"of 2 shared files, which need the option files=true": {Without: 2}, "of 3 shared files that messages link to": {Foreign: 3},
-		"of 1 shared files, which were removed": {Files: 4, Removed: 1}} {
-		if v := verdict(&proof.Report{Case: new(proof.Case), Said: proof.Said{Compared: true, Shared: shared}}); !strings.Contains(v, want) {
+	for want, shared := range map[string]proof.Shared{
+		"2, without their contents, which need the option files=true": {Without: 2},
+		"because they belong to other rooms: 3.":                      {Foreign: 3},
+		"because they were deleted on the server: 1.":                 {Files: 4, Removed: 1},
+	} {
+		if v := linesFor(&proof.Report{Case: new(proof.Case), Said: proof.Said{Compared: true, Shared: shared}}); !strings.Contains(v, want) {
 			t.Errorf("no %q: %s", want, v)
 		}
 	}
@@ -296,14 +314,13 @@ func TestCauses(t *testing.T) {
 // A case of only the selected events is never proven in full, and the summary says what a case gives away.
 func TestOtherEvents(t *testing.T) {
 	r := &proof.Report{Case: new(proof.Case), Selection: &proof.Selection{Events: 5, Vouched: 2}, Said: proof.Said{Compared: true}}
-	if v := verdict(r); !strings.HasPrefix(v, "proven in part: ") || strings.Contains(v, "nothing missing") || !strings.Contains(v, "not that this is all") ||
-		!strings.Contains(v, "2 of the events") || len(gaps(r)) != 1 {
+	if v := linesFor(r); !strings.HasPrefix(v, "proven in part: ") || strings.Contains(v, "is missing") ||
+		!strings.Contains(v, "not that this is all") || !strings.Contains(v, "The content of 2 old records") {
 		t.Error(v)
 	}
-	var out strings.Builder
-	summary(&out, &proof.Report{Case: new(proof.Case), Unsalted: 7, Said: proof.Said{Compared: true}}, false)
-	if !strings.Contains(out.String(), "7 events in this directory are from before format 0.3") {
-		t.Error(out.String())
+	out := linesFor(&proof.Report{Case: new(proof.Case), Unsalted: 7, Said: proof.Said{Compared: true}})
+	if !strings.Contains(out, "7 events in this directory are from before format 0.3") {
+		t.Error(out)
 	}
 }
 
@@ -318,7 +335,7 @@ func TestVerdictNamesTheEndOfAnEarlierIndex(t *testing.T) {
 	for size, want := range map[int64]bool{101: false, 5000: true} {
 		r := &proof.Report{Case: new(proof.Case), Checkpoint: proof.Checkpoint{Size: size},
 			Selection: &proof.Selection{Indexed: true, Marker: 100, Committed: 101}}
-		if got := strings.Join(indexNotes(r), "\n"); strings.Contains(got, "imported after event 100") != want {
+		if got := linesFor(r); strings.Contains(got, "imported after event 100") != want {
 			t.Errorf("with %d events: %s", size, got)
 		}
 	}

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"parley/compliance/proof"
 	"parley/internal/export/proofcheck"
-	verdicts "parley/internal/export/verdict"
+	"parley/internal/export/verdict"
 	"parley/internal/text/plain"
 )
 
@@ -23,13 +24,22 @@ func (c *command) printSummary(w io.Writer, outcome proofcheck.Outcome) {
 	switch {
 	case c.details && isGenuine:
 		fmt.Fprint(w, "\nTechnical record:\n")
-		c.printLines(w, outcome)
+		r := outcome.Report
+		switch {
+		case r.Supervision != nil:
+			fmt.Fprintln(w, r.Supervision.Text)
+		case r.Wall != nil:
+			fmt.Fprintln(w, r.WallReport)
+		default:
+			fmt.Fprintln(w, subjectOf(r))
+		}
+		printRecord(w, r, c.options)
 	case !c.details && (isGenuine || len(shown.Findings) > maxFindings):
 		fmt.Fprintln(w, "\nAdd --details to see everything.")
 	}
 }
 
-// printLines prints the lines that programs read. Their released forms must not change.
+// printLines prints the lines that programs read. docs/spec/proof.md says on what they can rely.
 func (c *command) printLines(w io.Writer, outcome proofcheck.Outcome) {
 	r := outcome.Report
 	if r == nil {
@@ -48,36 +58,40 @@ func (c *command) printLines(w io.Writer, outcome proofcheck.Outcome) {
 	if len(r.Findings) > 0 || c.quiet {
 		return
 	}
-	switch {
-	case r.Supervision != nil:
-		fmt.Fprintf(w, "%s\nproven: the page and the CSV files say what the events say\n", r.Supervision.Text)
-	case r.Wall != nil && len(gaps(r)) > 0:
-		fmt.Fprintf(w, "proven in part: the wall held in the events that the log has, but %s\n\n%s\n",
-			strings.Join(gaps(r), "; "), r.WallReport)
-	case r.WallIndirect > 0:
-		fmt.Fprintf(w, "proven: the wall held in its rooms, but there is indirect access to review; "+
-			"the report says what the events say\n\n%s\n", r.WallReport)
-	case r.Wall != nil:
-		fmt.Fprintf(w, "proven: the wall held, and the report says what the events say\n\n%s\n", r.WallReport)
-	case c.details || paged(r):
-		fmt.Fprintf(w, "%s\n\n", inLines(r))
-	default:
-		fmt.Fprintln(w, verdict(r))
+	printVerdict(w, r, &outcome.Verdict)
+	printRecord(w, r, c.options)
+}
+
+// printVerdict prints the verdict on a proof without findings, one line for each of its items.
+func printVerdict(w io.Writer, r *proof.Report, v *verdict.Verdict) {
+	summary := strings.TrimPrefix(v.Summary, v.Result.Title()+". ")
+	if r.Supervision != nil { // its text begins with COMPLETE
+		fmt.Fprintln(w, r.Supervision.Text)
 	}
-	summary(w, r, c.options.Since != nil)
-	for _, witness := range c.options.Witnesses {
-		fmt.Fprintf(w, "also signed by %s\n", witness.Name())
+	fmt.Fprintln(w, plain.Line(fmt.Sprintf("%s: %s. %s %s", v.Result, subjectOf(r), summary,
+		strings.Join(v.Selection, " "))))
+	list := func(label string, items []string) {
+		for _, item := range items {
+			fmt.Fprintf(w, "%s: %s\n", label, plain.Line(item))
+		}
+	}
+	list("gap", v.GapTexts())
+	list("rests on the server's word", v.Vouched)
+	list("note", v.Details)
+	if r.Wall != nil {
+		fmt.Fprintf(w, "\n%s\n", r.WallReport)
 	}
 }
 
-// printNotes prints what a person should know, but the released lines do not say.
-func (c *command) printNotes(w io.Writer, outcome proofcheck.Outcome) {
-	if outcome.Advice != "" {
-		fmt.Fprintln(w, "parley-verify:", outcome.Advice)
+// subjectOf says what a proof is of, and of which events.
+func subjectOf(r *proof.Report) string {
+	switch {
+	case r.Wall != nil:
+		return "the report says what the events say"
+	case r.Supervision != nil:
+		return "the page and the CSV files say what the events say"
+	case r.Case != nil:
+		return fmt.Sprintf("case as %s, events %d to %d", r.Said.Adapter, r.First, r.Last)
 	}
-	for _, gap := range outcome.Verdict.Gaps {
-		if gap.Kind == verdicts.LossUnknown && !c.quiet {
-			fmt.Fprintln(w, "parley-verify: data loss not ruled out:", gap.Text)
-		}
-	}
+	return fmt.Sprintf("feed %s, events %d to %d", plain.Line(r.Feed), r.First, r.Last)
 }
