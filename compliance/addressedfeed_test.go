@@ -88,7 +88,7 @@ func TestRefusedMailAfterDeletedFile(t *testing.T) {
 		create := func(to compliance.FS, _ *event.FeedInfo) (compliance.Adapter, error) {
 			return f.adapter(&eml.Kind, to), nil
 		}
-		return files, compliance.ReplayRefused(t.Context(), f, &feed, 1, f.Head(), create,
+		return files, compliance.Replayer{Log: f, Adapter: create}.Refused(t.Context(), &feed, 1, f.Head(),
 			func(cut compliance.Replayed) error {
 				maps.Copy(files, cut.Files)
 				return nil

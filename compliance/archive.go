@@ -467,17 +467,8 @@ func (s *sink) Write(p []byte) (int, error) {
 	return n, s.err
 }
 
-// PlaceFiles adds files to a directory like Put: complete, durable, and never over a different one. If last is among
+// PlaceContents adds files to a directory like Put: complete, durable, and never over a different one. If last is among
 // them, it is written after all others.
-func PlaceFiles(fsys FS, dir string, files map[string][]byte, last string) error {
-	contents := make(map[string]*io.SectionReader, len(files))
-	for name, b := range files {
-		contents[name] = io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
-	}
-	return PlaceContents(fsys, dir, contents, last)
-}
-
-// PlaceContents is PlaceFiles for files that need not be in memory.
 func PlaceContents(fsys FS, dir string, files map[string]*io.SectionReader, last string) error {
 	a := NewArchive(fsys, dir, "copy")
 	if err := fsys.MkdirAll(dir); err != nil {

@@ -23,7 +23,6 @@ type Case struct {
 	Rooms  []event.RoomID
 	People []event.Principal
 	During event.Tenures // narrows People, if addresses have changed
-	Format string        // of the files, as for Cut.In
 	// ByPosting says that the case has the imported messages that were posted in its time, whenever they were imported. See GoByPosting.
 	ByPosting bool
 	// Spool, unless nil, keeps the files of a part on a disk. Parts then have only Contents.
@@ -68,23 +67,15 @@ type Asked struct {
 	Index *auditindex.Index
 	// Last is the last event up to Until, if the log goes on after it; 0: it does not, or that is not known.
 	Last event.Offset
-	// WithConversations adds what others wrote in the direct conversations of People. Rooms and times still apply.
+	// WithConversations adds what others wrote in the direct conversations of People, also in imported ones. Rooms and
+	// times still apply.
 	WithConversations bool
 	// Withhold names rooms that are left out and counted.
 	Withhold []string
-	// WithImportedConversations counts imported direct messages among these. Verifiers of version 0.4 do not know that.
-	WithImportedConversations bool
-	// WithRooms adds what People received or read in any room. It includes the two options above.
+	// WithRooms adds what People received or read in any room. It includes WithConversations.
 	WithRooms bool
 	// WithoutMatches leaves out all kinds of events that can reveal a content policy or its matches.
 	WithoutMatches bool
-}
-
-// implied returns the question with the options that follow from others.
-func (q Asked) implied() Asked {
-	q.WithConversations = q.WithConversations || q.WithRooms
-	q.WithImportedConversations = q.WithImportedConversations || q.WithRooms
-	return q
 }
 
 // Find starts a case: it finds the rooms and people that an auditor has named, in the log up to head, because a name can
@@ -96,7 +87,7 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 	}
 	c := &Case{asked: q, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{},
 		ends: map[batch]event.Offset{}, direct: newConversations(), received: newReception(base)}
-	c.asked = q.implied()
+	c.asked.WithConversations = q.WithConversations || q.WithRooms
 	for _, name := range q.Rooms {
 		found, err := names.Rooms(name)
 		if err != nil {
@@ -209,7 +200,7 @@ func (c *Case) late(e *event.Envelope) {
 }
 
 // Later counts the messages by the people and in the rooms of the case that were posted in its period, but imported
-// after it. After Export the count includes the imports up to the checkpoint. With ByPosting the case lacks none.
+// after it. After Write the count includes the imports up to the checkpoint. With ByPosting the case lacks none.
 func (c *Case) Later() Later {
 	if c.ByPosting {
 		return Later{}
@@ -220,7 +211,7 @@ func (c *Case) Later() Later {
 // GoByPosting makes a case of a period select imported messages by the time of their posting. last is the last event of the period,
 // or the one before it if it has none. It returns the last event that the case needs, of a log with size events. now is a state that has them.
 //
-// A case whose rooms have no imported messages stays as it is, so that its reader needs no newer verifier.
+// A case whose rooms have no imported messages stays as it is.
 func (c *Case) GoByPosting(ctx context.Context, src Source, now *chat.State, last, size event.Offset) (event.Offset, error) {
 	if c.asked.Since == 0 && c.asked.Until == 0 {
 		return last, nil
@@ -331,21 +322,6 @@ func (c *Case) writePart(ctx context.Context, cut Cut, run iter.Seq2[event.Envel
 	return pass(part)
 }
 
-// Export is Write for a caller that needs only texts and context. It calls text for each event whose text the files have.
-func (c *Case) Export(ctx context.Context, src Source, first, last, end, size event.Offset,
-	mk func(fs FS) (Adapter, error), part func(Part) error, text func(event.Envelope) error) ([]event.Offset, error) {
-	need, err := c.Write(ctx, src, first, last, end, size, mk, part, func(_ Cut, e event.Envelope) error {
-		if e.Erased {
-			return nil
-		}
-		return text(e)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return need.Context, nil
-}
-
 // Write writes the events first..last of a case. first must be Asked.First of Find. Like a feed, Write starts a new
 // part after 10,000 events or 64 MiB. mk returns the adapter, which must write to fs. Write calls visit for each selected
 // event, while it is the present event of the cut, and part for each part with its files.
@@ -381,7 +357,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		return nil, err
 	}
 	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
-		isCase: true, full: c.Format == event.Format03}
+		isCase: true}
 	filter.withheld, filter.omission, filter.sieve = c.withheld, c.Omission, culling.NewSieve(c.Plan)
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
@@ -398,7 +374,8 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 			return Cut{}, nil, err
 		}
 		cut.whole, cut.exportedUpTo, cut.dir.shownAtStart = true, size, shown
-		return cut.In(c.Format), run, nil
+		cut.form = form03
+		return cut, run, nil
 	}
 	for first <= last {
 		need.begun = map[event.RoomID]bool{}
@@ -423,7 +400,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 			if err != nil {
 				return nil, err
 			}
-			if need.event(cut, &e); e.Erased && !filter.withholds(&e) {
+			if need.event(cut, &e); e.Erased && !filter.beyond(&e) {
 				lost[e.Offset] = e
 			}
 			c.noteActive(&e)

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"iter"
 	"math/rand/v2"
@@ -73,12 +74,18 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			t.Fatal(err)
 		}
 	}
+	var index *disclosure.CommittedIndex
+	if c.Asked().SelectedOnly {
+		l = l.withIndex(t)
+		index = l.index
+	}
 	size := event.Offset(len(l.events))
 	var err error
 	dir, settings := fstest.MapFS{}, event.FeedInfo{Adapter: k.Name, Options: options}
 	signed, key := l.sign(t)
 	by, _ := signer(t)
-	d := disclosure.Case{Case: c, Last: last, Settings: settings, Checkpoint: signed, Size: int64(size), Key: by, Page: l.page, Salted: l.events[size-1].Salted,
+	d := disclosure.Case{Case: c, Last: last, Settings: settings, Checkpoint: signed, Size: int64(size), Key: by,
+		WithPage: l.page, Now: l.State(), Index: index, RSMFLimits: l.limits,
 		Adapter: func(fs compliance.FS) (compliance.Adapter, error) {
 			o := compliance.OptionsOf(&settings)
 			o.Bool("files")
@@ -103,23 +110,9 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			dir[name].Data = append(dir[name].Data, piece...)
 			return nil
 		}}
-	d.Knows05, d.RSMFLimits = l.knows05, l.limits
-	d.Knows06 = k == rsmfKind && !l.withoutJoins
-	d.Knows07, d.Cover = l.knows07, l.knows07
-	if c.Plan = l.plan; l.plan != nil {
-		d.Knows05, d.Knows06, d.Knows07, d.Cover = true, true, true, true
-	}
-	if c.Asked().SelectedOnly {
-		d.Index = l.index
-	}
+	c.Plan = l.plan
 	if k == rsmfKind {
-		d.Files, d.Accounts = extensionFiles{l}, l.State()
-	}
-	if l.State().HasGuests() {
-		d.Accounts = l.State()
-	}
-	if l.custodians {
-		d.Now = l.State()
+		d.Files = extensionFiles{l}
 	}
 	var rotations []event.Offset
 	for _, r := range l.State().SigningKeys().Rotations() {
@@ -170,13 +163,27 @@ func whole(t *testing.T, dir fstest.MapFS) {
 	t.Helper()
 	unsign(dir)
 	by, _ := signer(t)
-	hash := proof.NewContextHash()
-	hash.Write(dir[proof.FileContext].Data)
-	signed, err := proof.SignCase(dir[proof.FileCheckpoint].Data, dir[proof.FileProof].Data, hash, by)
+	hashes := map[string]hash.Hash{}
+	for name, f := range dir {
+		hashes[name] = proof.NewContextHash()
+		hashes[name].Write(f.Data)
+	}
+	signed, err := proof.SignFiles(dir[proof.FileCheckpoint].Data, dir[proof.FileProof].Data, hashes, by)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir[proof.FileCheckpoint] = &fstest.MapFile{Data: signed}
+}
+
+// relabel gives a case the names of earlier formats, and signs it again. The case must have no field that they lack.
+func relabel(t *testing.T, dir fstest.MapFS, format, page string) {
+	t.Helper()
+	p, err := proof.ParseProof(dir[proof.FileProof].Data)
+	noError(t, err)
+	p.Format, p.Case.Page = format, page
+	dir[proof.FileProof].Data, err = p.Encode()
+	noError(t, err)
+	whole(t, dir)
 }
 
 // The pool signs a case as a whole, so that nobody can leave an earlier name or a later removal out of it.

@@ -58,13 +58,10 @@ type Tidier interface {
 	Tidy(feed string, nodes []event.NodeID) error
 }
 
-// tidy calls the Tidy of an adapter, in whichever form it has one.
+// tidy calls the Tidy of an adapter, if it has one.
 func tidy(a Adapter, feed string, nodes []event.NodeID) error {
-	switch t := a.(type) {
-	case Tidier:
+	if t, ok := a.(Tidier); ok {
 		return t.Tidy(feed, nodes)
-	case interface{ Tidy(feed string) error }: // of version 0.1
-		return t.Tidy(feed)
 	}
 	return nil
 }
@@ -298,9 +295,6 @@ func (c Cut) PlaceWith(id event.RoomID, info *event.RoomInfo) Place {
 	}
 	return out
 }
-
-// PartNodeLost is the reason of a part that the loss or restart of a node implies. It is never in the log.
-const PartNodeLost = logreplay.PartNodeLost
 
 // Parts returns the sessions that an event ends without saying so, one Parted for each, by room, user and endpoint.
 // NodeLost ends the sessions of a node up to an incarnation, NodeStarted those of all earlier ones. The results have

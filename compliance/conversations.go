@@ -59,7 +59,7 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 			direct.theirs[e.Room] = true
 		} else if uint64(len(created.Access)) < created.Info.Direct {
 			direct.incomplete[e.Room] = true
-		} else if c.asked.WithImportedConversations && recipients.IsImportedConversation(created) {
+		} else if recipients.IsImportedConversation(created) {
 			direct.incomplete[e.Room], direct.imported[e.Room] = true, true
 		}
 		return nil

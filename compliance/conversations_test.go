@@ -68,10 +68,8 @@ func (o *office) imported(name string, other event.Principal, textOfBob string) 
 		{ID: 2, Author: adaptertest.Bob, PostedAt: 1e18 + 1, Text: textOfBob}}})
 }
 
-func (o *office) caseOf(k *compliance.Kind, page string, q compliance.Asked) (fstest.MapFS, note.Verifier) {
-	l := newLedger(o.t, o.World, 0)
-	l.page, l.custodians = page, true
-	return l.exportAs(o.t, k, nil, q, o.Head())
+func (o *office) caseOf(k *compliance.Kind, q compliance.Asked) (fstest.MapFS, note.Verifier) {
+	return newLedger(o.t, o.World, 0).exportAs(o.t, k, nil, q, o.Head())
 }
 
 // aliceAndOthers returns an office with conversations that began before the returned event, and after it. The texts
@@ -101,7 +99,7 @@ func TestCaseWithConversations(t *testing.T) {
 	o, first := aliceAndOthers(t)
 	for _, kind := range []*compliance.Kind{&csv.Kind, &jsonl.Kind, &eml.Kind, &lyncxml.Kind, &actiance.Kind} {
 		for _, selectedOnly := range []bool{false, true} {
-			dir, key := o.caseOf(kind, "", compliance.Asked{First: first, People: []string{"alicia"},
+			dir, key := o.caseOf(kind, compliance.Asked{First: first, People: []string{"alicia"},
 				WithConversations: true, SelectedOnly: selectedOnly})
 			r, err := proof.Verify(dir, nil, key)
 			if err != nil || len(r.Findings) > 0 {
@@ -131,12 +129,12 @@ func TestCaseCannotHideAConversation(t *testing.T) {
 		{first, "lacks the event that created room"},
 	} {
 		asked.First = c.first
-		dir, key := o.caseOf(&csv.Kind, "", asked)
+		dir, key := o.caseOf(&csv.Kind, asked)
 		p, err := proof.ParseProof(dir[proof.FileProof].Data)
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Format, p.Case.WithConversations = proof.FormatCaseWithCustodians, true
+		p.Case.WithConversations = true
 		if dir[proof.FileProof].Data, err = p.Encode(); err != nil {
 			t.Fatal(err)
 		}
@@ -148,11 +146,13 @@ func TestCaseCannotHideAConversation(t *testing.T) {
 	}
 }
 
-// cover returns the format of the page of a case, and its index.html.
-func (o *office) cover(kind *compliance.Kind, q compliance.Asked) (format, html string) {
+// cover returns index.html of a case.
+func (o *office) cover(kind *compliance.Kind, q compliance.Asked) (html string) {
 	o.t.Helper()
 	q.First = 1
-	dir, key := o.caseOf(kind, proof.PageFormat, q)
+	l := newLedger(o.t, o.World, 0)
+	l.page = true
+	dir, key := l.exportAs(o.t, kind, nil, q, o.Head())
 	err := proof.WritePage(dir, key, func(name string, content io.Reader) error {
 		data, err := io.ReadAll(content)
 		if name == "index.html" {
@@ -166,11 +166,7 @@ func (o *office) cover(kind *compliance.Kind, q compliance.Asked) (format, html 
 	if bytes.Contains(received(o.t, dir), []byte("canary")) {
 		o.t.Errorf("%s: the case reveals a canary", kind.Name)
 	}
-	p, err := proof.ParseProof(dir[proof.FileProof].Data)
-	if err != nil {
-		o.t.Fatal(err)
-	}
-	return p.Case.Page, html
+	return html
 }
 
 // Whatever happens to a room after a person's last act, the page has its name of that time, and no later one.
@@ -183,20 +179,17 @@ func TestPageNamesRooms(t *testing.T) {
 	renamed := o.lobby
 	renamed.Name = "canary"
 	newMember := []event.Access{{Principal: adaptertest.Bob, Role: event.RoleMember}}
-	for _, step := range []struct {
-		change chat.Command
-		format string
-	}{
-		{&chat.ChangeRoom{ID: adaptertest.Lobby, Info: o.lobby, Access: newMember}, proof.PageFormat},
-		{&chat.ChangeRoom{ID: adaptertest.Lobby, Info: renamed}, proof.PageFormat2},
-		{&chat.RemoveRoom{ID: adaptertest.Lobby}, proof.PageFormat2},
+	for _, change := range []chat.Command{
+		&chat.ChangeRoom{ID: adaptertest.Lobby, Info: o.lobby, Access: newMember},
+		&chat.ChangeRoom{ID: adaptertest.Lobby, Info: renamed},
+		&chat.RemoveRoom{ID: adaptertest.Lobby},
 	} {
-		o.admin(step.change)
+		o.admin(change)
 		for _, kind := range []*compliance.Kind{&csv.Kind, &jsonl.Kind, &eml.Kind} {
 			for _, person := range []string{"alice", "eve"} {
-				format, html := o.cover(kind, compliance.Asked{People: []string{person}})
-				if format != step.format || !strings.Contains(html, "<bdi>Lobby</bdi>") {
-					t.Errorf("%s of %s after %T: %s, or no name", kind.Name, person, step.change, format)
+				html := o.cover(kind, compliance.Asked{People: []string{person}})
+				if !strings.Contains(html, "<bdi>Lobby</bdi>") {
+					t.Errorf("%s of %s after %T: the cover lacks the name", kind.Name, person, change)
 				}
 			}
 		}
@@ -210,7 +203,7 @@ func TestPageCountsPeople(t *testing.T) {
 	check := func(want string) {
 		t.Helper()
 		for _, selectedOnly := range []bool{false, true} {
-			_, html := o.cover(&csv.Kind, compliance.Asked{Rooms: []string{"Lobby"}, SelectedOnly: selectedOnly})
+			html := o.cover(&csv.Kind, compliance.Asked{Rooms: []string{"Lobby"}, SelectedOnly: selectedOnly})
 			if !strings.Contains(html, want) || !strings.Contains(html, alicia.Address()) {
 				t.Errorf("selected only: %v: the cover lacks %q or an address", selectedOnly, want)
 			}

@@ -89,7 +89,7 @@ func newFalcon(t *testing.T) *falcon {
 
 func (f *falcon) ledger() *ledger {
 	l := erasedLedger(f.t, f.World)
-	l.custodians, l.plan = true, &f.plan
+	l.plan = &f.plan
 	l.commitIndex(f.t)
 	return l
 }
@@ -130,7 +130,7 @@ func offsetsInList(t *testing.T, dir fstest.MapFS, name string) (offsets []event
 func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 	f := newFalcon(t)
 	l := f.ledger()
-	l.page, l.files = proof.PageFormat, extensionFiles{l}
+	l.page, l.files = true, extensionFiles{l}
 	withFiles := []event.FeedOption{{Name: "files", Value: "true"}}
 	type format struct {
 		kind    *compliance.Kind
@@ -193,7 +193,7 @@ func TestCulledExportAccountsForEachMessage(t *testing.T) {
 		}
 		for i := range 6 {
 			q := h.question()
-			q.SelectedOnly, l.plan, l.page = i%2 == 0, nil, ""
+			q.SelectedOnly, l.plan, l.page = i%2 == 0, nil, false
 			whole, _ := l.exportEither(t, &jsonl.Kind, nil, q)
 			plan, want := &culling.Plan{Terms: "text"}, map[culling.Fate][]event.Offset{}
 			for _, offset := range slices.DeleteFunc(l.eventsIn(whole), isOther) {
@@ -219,7 +219,7 @@ func TestCulledExportAccountsForEachMessage(t *testing.T) {
 			if rows := rowsOf(t, dir, culling.FilePrivilegeLog); len(rows) != len(plan.Withheld)+len(q.Withhold) {
 				t.Errorf("seed %d, %+v: the privilege log has %q", seed, q, rows)
 			}
-			l.page = proof.PageFormat
+			l.page = true
 			paged, _ := l.exportEither(t, pick(h.random, append(slices.Clone(caseKinds), rsmfKind)), nil, q)
 			top, _ := withPage(t, paged, key)
 			verified(t, top, key)
@@ -317,7 +317,8 @@ func TestTamperingWithACulledExport(t *testing.T) {
 			x.withProof(func(p *proof.Proof) { p.Case.Culling.Listed = fewer.Listed }).findings(), culling.FileListed)
 		expect("the plan is gone", x.withProof(func(p *proof.Proof) { p.Case.Culling = nil }).findings(),
 			proof.FileProof)
-		expect("the format is that of 0.6", x.withProof(func(p *proof.Proof) { p.UseFormat06() }).findings(),
+		expect("the format is that of 0.6",
+			x.withProof(func(p *proof.Proof) { p.Format = strings.Replace(p.Format, "/6", "/5", 1) }).findings(),
 			proof.FileProof)
 		if selectedOnly {
 			x.drop(slices.IndexFunc(x.records(), func(r record) bool { return r.offset == f.listed[0] }))

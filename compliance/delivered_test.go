@@ -2,7 +2,6 @@ package compliance_test
 
 import (
 	"crypto/sha256"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -62,38 +61,4 @@ func TestLacking(t *testing.T) {
 			t.Errorf("%s: %+v, %v", name, r, err)
 		}
 	}
-}
-
-// The others watch the files of a node that has left the pool, also in an earlier directory of the feed.
-func TestWatchFilesOfOtherNodes(t *testing.T) {
-	l, dir := projectionstest.NewLog(t), t.TempDir()
-	setDirectory(l, "arc", dir)
-	addReceipt(l, "n2", "arc", "a")
-	addReceipt(l, "n3", "arc", "b")
-	setDirectory(l, "arc", t.TempDir())
-	list, run := receiptsOf(t, l)
-	projectionstest.Wait(t, run, l.Head().Offset)
-	var removed event.NodeID
-	left := func(id event.NodeID) bool { return id == removed }
-	w, places := compliance.NewWatch(list, "arc", dir, "n1"), compliance.NewPlaces(list, "n1")
-	w.Left, places.Left = left, left
-	look := func(dirs int, want string) {
-		t.Helper()
-		if got, err := w.Look(t.Context(), l.Head().At); err != nil || fmt.Sprint(got) != want {
-			t.Errorf("got %v, %v, want %s", got, err, want)
-		}
-		if got, err := places.Dirs(); err != nil || len(got["arc"]) != dirs {
-			t.Errorf("directories: %v, %v", got, err)
-		}
-	}
-	if err := os.WriteFile(filepath.Join(dir, "b"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	look(0, "[]")
-	removed = "n2"
-	look(1, "[{a missing 1 1}]")
-	if err := os.Remove(filepath.Join(dir, "b")); err != nil { // this node has seen it, so the directory is shared
-		t.Fatal(err)
-	}
-	look(1, "[{a missing 1 1} {b missing 1 1}]")
 }

@@ -89,7 +89,7 @@ func TestErasedBodiesOfEveryKind(t *testing.T) {
 			feeds[k.Name+" written"+when] = feed{name, files}
 		}
 		l := erasedLedger(t, m.World)
-		l.page = proof.PageFormat
+		l.page = true
 		for _, what := range slices.Sorted(maps.Keys(feeds)) {
 			dir, key := l.prove(t, feeds[what].name, 0, 0, feeds[what].files)
 			check("feed "+what+", proven"+when, dir, key)

@@ -2,6 +2,7 @@ package compliance_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"regexp"
 	"strings"
 	"testing"
@@ -65,7 +66,7 @@ func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
 	f.sayAndWait()
 	l := saltedLedger(t, f.World, 0, 1)
 	l.commitIndex(t)
-	l.page, l.knows07 = proof.PageFormat, true
+	l.page = true
 
 	q := compliance.Asked{People: []string{"ann"}, Until: until}
 	for _, q.SelectedOnly = range []bool{false, true} {
@@ -73,8 +74,8 @@ func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
 		top, pages := withPage(t, dir, key)
 		r := verified(t, top, key)
 		expectInVerdict(t, r.Verdict(), expiry, wipe, "Nothing else is missing", "Somebody erased 3 messages")
-		if r.Case.Page != proof.PageFormat4 || strings.Contains(pages, "outine") || strings.Contains(pages, "else is") {
-			t.Errorf("the cover, in the format %s, must stay as version 0.6 draws it", r.Case.Page)
+		if !strings.Contains(pages, expiry) {
+			t.Errorf("the cover lacks %q", expiry)
 		}
 		if q.SelectedOnly {
 			expectInVerdict(t, r.Verdict(), "Who erased messages, when")
@@ -85,14 +86,27 @@ func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
 		}
 	}
 
-	l.page, l.knows07 = "", false
 	dir, key := l.exportPeriod(t, &csv.Kind, q)
-	expectInVerdict(t, verified(t, dir, key).Verdict(), "This export does not say who erased 4 messages")
-	if bytes.Contains(dir[proof.FileContext].Data, []byte("erasures")) {
-		t.Error("the content of an earlier form has changed")
+	relabel(t, dir, proof.FormatSelection4, "parley-page/4")
+	if _, pages := withPage(t, dir, key); strings.Contains(pages, "outine") || strings.Contains(pages, "else is") {
+		t.Error("the cover of parley-page/4 must stay as version 0.6 draws it")
 	}
-	dir, key = l.exportPeriod(t, &csv.Kind, compliance.Asked{SelectedOnly: true, Rooms: []string{"Desk"}})
-	expectInVerdict(t, verified(t, dir, key).Verdict(), `"eve@firm.test" erased 2 messages`)
+
+	l.page = false
+	asBefore07 := func(q compliance.Asked) verdict.Verdict { // selections lacked the erasures then
+		dir, key := l.exportPeriod(t, &csv.Kind, q)
+		var vouched proof.Vouched
+		noError(t, json.Unmarshal(dir[proof.FileContext].Data, &vouched))
+		vouched.Erasures = nil
+		context, err := json.Marshal(vouched)
+		noError(t, err)
+		dir[proof.FileContext].Data = context
+		whole(t, dir)
+		return verified(t, dir, key).Verdict()
+	}
+	expectInVerdict(t, asBefore07(q), "This export does not say who erased 4 messages")
+	expectInVerdict(t, asBefore07(compliance.Asked{SelectedOnly: true, Rooms: []string{"Desk"}}),
+		`"eve@firm.test" erased 2 messages`)
 }
 
 // The export does not disclose whom a hold covered, so the purge may have erased the message that it has kept.
@@ -126,7 +140,7 @@ func TestVerdictCountsListedMessagesThatMayBeErased(t *testing.T) {
 		f.Must(trusted(&chat.SetHold{Hold: "inquiry", Info: event.HoldInfo{Authors: []event.Principal{staff("ann")}}}))
 		erase(f)
 		l := saltedLedger(t, f.World, 0, 1)
-		l.custodians, l.plan = true, &culling.Plan{Terms: "falcon", Listed: culling.AllExcept(nil, f.Head())}
+		l.plan = &culling.Plan{Terms: "falcon", Listed: culling.AllExcept(nil, f.Head())}
 		l.commitIndex(t)
 		dir, key := l.exportEither(t, &csv.Kind, nil, compliance.Asked{People: []string{person}})
 		v := verified(t, dir, key).Verdict()
@@ -149,7 +163,7 @@ func TestVerdictAndPagesOfAnExportByTerms(t *testing.T) {
 	f.plan.Listed = culling.AllExcept(f.produced, f.Head())
 	f.plan.Terms, f.plan.Withheld[0].Reason = "<falcon>", "<advice>"
 	l := f.ledger()
-	l.page = proof.PageFormat
+	l.page = true
 	for _, selectedOnly := range []bool{false, true} {
 		q := compliance.Asked{People: []string{"bob"}, SelectedOnly: selectedOnly}
 		dir, key := l.exportEither(t, &csv.Kind, nil, q)

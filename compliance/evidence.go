@@ -80,22 +80,6 @@ type Needed struct {
 	ErasedBy map[event.Offset]event.Offset
 }
 
-// Evidence is Trace for a caller that needs only texts and context. It leaves out the events whose texts were removed after
-// their delivery.
-func Evidence(ctx context.Context, src Source, feed string, first, last, end, size event.Offset, base func(context.Context, event.Offset) (*chat.State, error),
-	visit func(info *event.FeedInfo, e event.Envelope) error) ([]event.Offset, error) {
-	need, err := Trace(ctx, src, feed, first, last, end, size, base, func(info *event.FeedInfo, _ Cut, e event.Envelope, lost bool) error {
-		if lost {
-			return nil
-		}
-		return visit(info, e)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return need.Context, nil
-}
-
 // Trace finds what an auditor needs, besides the events first..end, to compare the files of a feed with the log. It calls
 // visit for each event in the files, in order, while it is the present event of the cut, with the settings of the feed at its
 // delivery. lost says that its text was removed after the delivery.

@@ -41,20 +41,16 @@ type ledger struct {
 	events  []event.Envelope
 	entries []*event.Entry
 	// delivered is the last event of the feed to prove; 0: the world knows
-	delivered  event.Offset
-	page       string // of the cases that it writes
-	custodians bool   // its cases may have proof.Custodians
-	knows05    bool   // and the additions of version 0.5
+	delivered event.Offset
 
-	knows07      bool // its cases may have the additions of version 0.7
-	withoutJoins bool // RSMF has the form of version 0.5
-
+	page    bool          // its cases have one
 	plan    *culling.Plan // of its cases
 	refusal *error        // unless nil, it gets the error of writing a case, which then does not fail the test
 
 	limits rsmf.Limits
 	files  compliance.SharedFiles
-	index  *disclosure.CommittedIndex // for its selections
+	index  *disclosure.CommittedIndex // for its selections; nil: they are of a copy with an index
+	copied *ledger                    // that copy
 	read   *int                       // unless nil, it counts the events and entries that are read
 }
 
@@ -186,7 +182,6 @@ func (l *ledger) prove(t *testing.T, feed string, from, to event.Offset, files m
 	size := int64(len(l.events))
 	p, err := proof.Prove(t.Context(), l, feed, from, to, cmp.Or(l.delivered, feedOf(l.World, feed).Receipt), size, 0)
 	must(err)
-	must(p.AddContents(l, ""))
 	js, err := p.Encode()
 	must(err)
 	var entries, texts, before, recipients bytes.Buffer
@@ -205,8 +200,9 @@ func (l *ledger) prove(t *testing.T, feed string, from, to event.Offset, files m
 		must(err)
 		dir[proof.FileRecipients] = &fstest.MapFile{Data: recipients.Bytes()}
 	}
-	names, err := proof.Files(dir)
+	listing, err := proof.List(dir)
 	must(err)
+	names := listing.Files
 	for i := 0; i < len(names); i++ {
 		dir[names[i]] = &fstest.MapFile{Data: []byte(files[names[i]])}
 		if proof.IsList(names[i]) {

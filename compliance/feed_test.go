@@ -24,6 +24,7 @@ import (
 	"parley/compliance/adaptertest"
 	"parley/compliance/lyncxml"
 	"parley/internal/base/panics"
+	"parley/internal/past/logreplay"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -602,7 +603,7 @@ func TestImpliedParts(t *testing.T) {
 				delete(open, k)
 				if p.Event != e.Event {
 					implied++
-					if k <= last || p.Offset != e.Offset || p.At != e.At || v.Reason != compliance.PartNodeLost {
+					if k <= last || p.Offset != e.Offset || p.At != e.At || v.Reason != logreplay.PartNodeLost {
 						t.Errorf("implied part %+v after %q", p, last)
 					}
 					last = k

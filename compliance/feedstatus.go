@@ -59,15 +59,11 @@ func (f *Feed) Status() Status {
 		s.State, s.Reason = StatePaused, fd.Reason
 	}
 	if fd.Refused > 0 {
-		release := "resume " + fd.Name
-		if state.Uses(event.Format03) {
-			release = fmt.Sprintf("release %s --mails %d --reason WHY", fd.Name, fd.Refused)
-		}
 		s.Refused = fmt.Sprintf("the target has refused %d messages for good, so they are not in the archive, "+
 			"and what they contain is not erased: `parley log dump --kind feed_receipt --from %d` names them, "+
 			"`parley feed replay %s --refused --out DIR` writes them, "+
-			"and `parley feed %s` says that they are archived or given up",
-			fd.Refused, fd.RefusedAt, fd.Name, release)
+			"and `parley feed release %[3]s --mails %[1]d --reason WHY` says that they are archived or given up",
+			fd.Refused, fd.RefusedAt, fd.Name)
 	}
 	// An owner that fails or yields may not have read the newest events. Only the log confirms an empty backlog.
 	if s.State == StateStandby || s.State == StatePaused || s.State == StateFailing || s.Backlog == 0 {

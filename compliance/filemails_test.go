@@ -141,10 +141,10 @@ type namedSMTP struct{ compliance.Adapter }
 
 func (namedSMTP) Name() string { return eml.SMTPName }
 
-// A node of the previous release may have sent some mails of an open delivery.
+// A node of an earlier release may have sent some mails of an open delivery.
 func TestOpenDeliveryKeepsItsFormAtTheUpgrade(t *testing.T) {
 	w, _ := adaptertest.Scene()
-	f, members := &firm{World: w, t: t}, []event.NodeID{"n1", "n2"}
+	f := &firm{World: w, t: t}
 	adaptertest.Late(w)
 	want := func(format string) {
 		t.Helper()
@@ -152,11 +152,11 @@ func TestOpenDeliveryKeepsItsFormAtTheUpgrade(t *testing.T) {
 			t.Fatalf("the delivery has the form %q, want %q", got, format)
 		}
 	}
-	f.onNode(&chat.RaiseFormat{Members: members})
+	w.RaiseFormat(event.Format03)
 	f.Must(trusted(&chat.SetFeed{Feed: "f", Info: event.FeedInfo{Adapter: eml.SMTPName}}))
 	f.onNode(&chat.ClaimFeed{Feed: "f"})
 	f.onNode(&chat.CutFeed{Feed: "f", Epoch: 1, First: 1, Last: 2})
-	f.Must(trusted(&chat.FinishUpgrade{Members: members[:1], Format: chat.NewestFormat()}))
+	w.RaiseFormat(event.PreviousFormat)
 	f.onNode(&chat.CutFeed{Feed: "f", Epoch: 1, First: 1, Last: 2})
 	want(event.Format03)
 	f.onNode(&chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "f", Epoch: 1, First: 1, Last: 2}})

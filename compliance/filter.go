@@ -31,7 +31,6 @@ type Filter struct {
 
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
-	full   bool // the case is in format 0.3
 
 	withheld *withholding // nil: no room is
 	omission *omission.Omission
@@ -96,9 +95,6 @@ func (f *Filter) beyond(e *event.Envelope) bool {
 		(v.Everywhere || slices.ContainsFunc(v.Rooms, func(r event.RoomID) bool { return !f.rooms[r] }))
 }
 
-// withholds reports whether the output lacks the words of a search. Verifiers of earlier formats demand them.
-func (f *Filter) withholds(e *event.Envelope) bool { return f.beyond(e) && (e.Salted || f.full) }
-
 // omits reports whether a case leaves out an event that it selects, because of what events of its kind can reveal.
 func (f *Filter) omits(e *event.Envelope) bool { return f != nil && f.omission.Omits(e) }
 
@@ -116,7 +112,7 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f != nil {
 		f.omission.Seal(&e)
 	}
-	if f.withholds(&e) {
+	if f.beyond(&e) {
 		search := *e.Event.(*event.MessageSearched)
 		if search.Query.Text = ""; e.Salted { // otherwise they are in the stored bytes
 			search.Query.Authors = nil
@@ -156,7 +152,7 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 		parted := (kind || f.kinds[event.KindParted.String()]) && len(f.parts(at, e)) > 0
 		return parted || kind && f.anywhere() && f.anybody()
 	case *event.FeedReceipt: // its hash confirms a guess of a delivered text, also of one that is erased or outside of the case
-		kind = kind && !(f.isCase && f.full)
+		kind = kind && !f.isCase
 	}
 	received := f.byOthers.Has(e.Room, e.Offset) && slices.Contains(writtenKinds, e.Kind())
 	if !f.by(*e) && !received || f.alone() && f.beyond(e) {

@@ -51,7 +51,7 @@ func TestRemovedBeforeTheFeed(t *testing.T) {
 			w.Must(trusted(&chat.SearchMessages{Rooms: []event.RoomID{adaptertest.Lobby}, Query: event.Query{Text: words}}))
 			return &chat.EraseTexts{Room: adaptertest.Lobby, Events: []event.Offset{w.Head()}, Holds: w.State().Holds().Epoch()}
 		}
-		w.Must(trusted(&chat.RaiseFormat{Members: []event.NodeID{"n1"}}))
+		w.RaiseFormat(event.NewestFormat)
 		w.Must(trusted(search("words erased before")))
 		later := search("words erased after")
 		setFeed(w, "j", nil)

@@ -48,7 +48,6 @@ func newOfficeWithGuests(t *testing.T) *office {
 
 func (o *office) caseWithGuestList(q compliance.Asked) (fstest.MapFS, note.Verifier) {
 	l := saltedLedger(o.t, o.World, 0, 1)
-	l.custodians, l.knows05, l.knows07 = true, true, true
 	q.First = 1
 	return l.exportAs(o.t, &csv.Kind, nil, q, o.Head())
 }

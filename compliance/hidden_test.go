@@ -54,7 +54,6 @@ func TestExportByAuthorMarksHiddenMessages(t *testing.T) {
 	w.post(adaptertest.Bob, "the file of this day has a copy of the parent", hidden[0].MessageID)
 	w.do("admin:root", &chat.HideMessages{Room: adaptertest.Board, Seen: w.Head(), Messages: hidden})
 	l := newLedger(t, w.World, 0)
-	l.custodians = true
 	q := compliance.Asked{First: hidden[0].Offset, People: []string{"bob"}}
 	wantListed := func(k *compliance.Kind, want ...event.Offset) {
 		t.Helper()
@@ -63,13 +62,11 @@ func TestExportByAuthorMarksHiddenMessages(t *testing.T) {
 			t.Errorf("%s: got %+v with the findings %v, want %v as hidden", k.Name, r.Case, r.Findings, want)
 		}
 	}
-	wantListed(caseKinds[0]) // earlier verifiers do not know the list
-	l.knows05 = true
 	for _, q.SelectedOnly = range []bool{false, true} {
-		l.page = ""
+		l.page = false
 		wantListed(caseKinds[0], hidden[0].Offset)
 
-		l.page = proof.PageFormat
+		l.page = true
 		dir, key := l.exportAs(t, rsmfKind, nil, q, w.Head())
 		if day := outline(t, rsmfFiles(t, dir)[boardFile("2026-01-04")]); !strings.Contains(day, "deleted") {
 			t.Errorf("RSMF does not mark the message: %s", day)
@@ -96,7 +93,6 @@ func TestExportOfAPeriodMarksMessagesImportedAsHidden(t *testing.T) {
 	w.do("admin:root", &chat.ImportMessages{Room: board.ID, Source: "old", Messages: []chat.ImportedMessage{message}})
 	imported := w.Head() - 1
 	l := newLedger(t, w.World, 0)
-	l.custodians, l.knows05 = true, true
 	for _, asked := range []compliance.Asked{
 		{First: 1, Until: until, People: []string{"bob"}},
 		{First: 1, Until: until, Rooms: []string{board.Info.Name}},

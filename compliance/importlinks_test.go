@@ -51,7 +51,7 @@ func TestRestoredRoomIsAnotherConversation(t *testing.T) {
 	w.do(bob, &chat.Join{Rooms: []event.RoomID{board}})
 	w.correct(w.post(bob, "new", 0), "newer")
 	l := newLedger(t, w.World, 0)
-	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	l.page = true
 	for _, q := range []compliance.Asked{{First: 1}, {First: 1, People: []string{"bob"}, SelectedOnly: true}} {
 		dir, key := l.exportAs(t, rsmfKind, nil, q, w.Head())
 		file := rsmfFiles(t, dir)[boardFile("2026-01-04-restored1")]

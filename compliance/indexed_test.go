@@ -128,7 +128,7 @@ func (h *history) csvAdapter() compliance.Adapter {
 
 // ledger returns the log of the history, with a committed index.
 func (h *history) ledger() *ledger {
-	l := &ledger{World: h.World, custodians: true, knows05: true}
+	l := &ledger{World: h.World}
 	var chain event.Chain
 	for _, e := range h.Events() {
 		e.Salted = e.Offset >= h.salted
@@ -153,6 +153,20 @@ func (l *ledger) commitIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.index = &disclosure.CommittedIndex{Snapshot: snapshot, Commit: l.appendOfNode(t, snapshot.Committed())}
+}
+
+// withIndex returns the ledger, or a copy with a committed index if it has none.
+func (l *ledger) withIndex(t *testing.T) *ledger {
+	if l.index != nil {
+		return l
+	}
+	if l.copied == nil {
+		l.copied = &ledger{World: l.World, events: slices.Clone(l.events), entries: slices.Clone(l.entries)}
+		l.copied.commitIndex(t)
+	}
+	indexed := *l
+	indexed.events, indexed.entries, indexed.index = l.copied.events, l.copied.entries, l.copied.index
+	return &indexed
 }
 
 // question returns a random choice of rooms, people and times.
@@ -254,9 +268,9 @@ func TestIndexedSelectionHasWhatTheCompleteCaseHas(t *testing.T) {
 				}
 				l.checkHidden(t, dir, selected)
 
-				l.page = proof.PageFormat
+				l.page = true
 				paged, _ := l.exportPeriod(t, formats[i%len(formats)], q)
-				l.page = ""
+				l.page = false
 				top, pages := withPage(t, paged, key)
 				if verified(t, top, key); !strings.Contains(pages, "That the server’s index is right") {
 					t.Error("the page does not say what its reader relies on")

@@ -17,7 +17,7 @@ import (
 // the place of a later event.
 func correctedLedger(t *testing.T, f *firm, wrong, correction event.Offset) *ledger {
 	const ahead = event.Time(time.Hour)
-	l := &ledger{World: f.World, custodians: true, knows05: true}
+	l := &ledger{World: f.World}
 	var chain event.Chain
 	for _, e := range f.Events() {
 		if e.Offset == correction {

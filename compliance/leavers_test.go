@@ -39,7 +39,7 @@ func TestCaseOfAnImportedLeaver(t *testing.T) {
 
 	for _, kind := range []*compliance.Kind{&csv.Kind, &jsonl.Kind, &eml.Kind, &lyncxml.Kind, &actiance.Kind} {
 		for _, selectedOnly := range []bool{false, true} {
-			dir, key := o.caseOf(kind, "",
+			dir, key := o.caseOf(kind,
 				compliance.Asked{First: 1, People: []string{"lea"}, WithRooms: true, SelectedOnly: selectedOnly})
 			mustVerify(t, dir, key)
 			named := kind == &actiance.Kind // it has no names
@@ -52,7 +52,7 @@ func TestCaseOfAnImportedLeaver(t *testing.T) {
 			}
 		}
 	}
-	dir, key := o.caseOf(&jsonl.Kind, "", compliance.Asked{First: 1}) // with the event that names the former member
+	dir, key := o.caseOf(&jsonl.Kind, compliance.Asked{First: 1}) // with the event that names the former member
 	mustVerify(t, dir, key)
 }
 

@@ -129,12 +129,11 @@ func TestSenderCannotStripALossThatWasRecordedLater(t *testing.T) {
 	}
 }
 
-// Earlier covers say that nothing is missing, so a loss brings the newest one, even in a pool of the first format.
-func TestLossBringsTheCoverWithTheVerdict(t *testing.T) {
+func TestCoverNamesALoss(t *testing.T) {
 	f := newFirm(t)
 	f.loseData(verdict.Recovery)
 	for _, salted := range []bool{false, true} {
-		l := &ledger{World: f.World, page: proof.PageFormat}
+		l := &ledger{World: f.World, page: true}
 		var chain event.Chain
 		for _, e := range f.Events() {
 			e.Salted = salted
@@ -153,9 +152,10 @@ func TestEarlierCoverAsksForTheVerifierThatItsEventsNeed(t *testing.T) {
 	f.say("ann", firmDesk, "hello")
 	f.Must(trusted(&chat.CreateUser{User: staff("robot"), Info: event.UserInfo{Enabled: true, Bot: true}}))
 	l := saltedLedger(t, f.World, 0, 1)
-	l.page = proof.PageFormat
+	l.page = true
 	for version, people := range map[string][]string{"0.3": {"ann"}, "0.6": nil} {
 		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: people}, f.Head())
+		relabel(t, dir, proof.FormatSaltedCase, "parley-page/1")
 		if _, pages := withPage(t, dir, key); !strings.Contains(pages, "version "+version+" or later") {
 			t.Errorf("the cover does not ask for version %s", version)
 		}
@@ -189,9 +189,8 @@ func TestVerdictCountsFilesThatTheSettingsLeaveOut(t *testing.T) {
 
 func TestEmptySelectionNamesItsRoom(t *testing.T) {
 	f := newFirm(t)
-	f.loseData(verdict.Recovery) // brings the cover
 	l := saltedLedger(t, f.World, 0, 1)
-	l.page, l.custodians = proof.PageFormat, true
+	l.page = true
 	l.commitIndex(t)
 	q := compliance.Asked{People: []string{"eve"}, Rooms: []string{"Lobby"}, SelectedOnly: true}
 	dir, key := l.exportPeriod(t, &csv.Kind, q)

@@ -1,7 +1,6 @@
 package compliance_test
 
 import (
-	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,7 +12,6 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/adaptertest"
-	"parley/compliance/proof"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -41,7 +39,7 @@ func indiscreetLedger(t *testing.T) *ledger {
 		Meta:  event.Meta{By: bob, Room: adaptertest.Empty, Salted: true},
 		Event: &event.WallRefused{Attempt: event.AttemptRoom}}, latest.Chain)
 	l.commitIndex(t)
-	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	l.page = true
 	return l
 }
 
@@ -59,33 +57,29 @@ func TestExportsRevealOnlyTheirSubject(t *testing.T) {
 	words := regexp.MustCompile(`feedword|closedword|holdword`)
 	bob, lobby, board := []string{"bob"}, []string{"Lobby"}, []string{"secret name"}
 	for _, c := range []struct {
-		asked         compliance.Asked
-		before, since string // the words in a csv export before the format of 0.7, and in that format
+		asked compliance.Asked
+		want  string // the words in a csv export
 	}{
-		{compliance.Asked{People: bob}, "closedword feedword", "closedword feedword"},
-		{compliance.Asked{People: bob, SelectedOnly: true}, "closedword feedword", "feedword"},
-		{compliance.Asked{People: bob, WithoutMatches: true}, "closedword feedword", "feedword"},
-		{compliance.Asked{People: bob, Withhold: board}, "closedword feedword", "closedword"},
-		{compliance.Asked{People: bob, Withhold: board, SelectedOnly: true}, "closedword feedword", ""},
-		{compliance.Asked{People: bob, Rooms: []string{"closedword"}, SelectedOnly: true}, "closedword", "closedword"},
-		{compliance.Asked{Rooms: lobby}, "holdword", "holdword"},
-		{compliance.Asked{Rooms: lobby, SelectedOnly: true}, "holdword", ""},
-		{compliance.Asked{Rooms: lobby, WithoutMatches: true}, "holdword", ""},
-		{compliance.Asked{Withhold: board, WithoutMatches: true, SelectedOnly: true},
-			"closedword feedword holdword", "closedword"},
+		{compliance.Asked{People: bob}, "closedword feedword"},
+		{compliance.Asked{People: bob, SelectedOnly: true}, "feedword"},
+		{compliance.Asked{People: bob, WithoutMatches: true}, "feedword"},
+		{compliance.Asked{People: bob, Withhold: board}, "closedword"},
+		{compliance.Asked{People: bob, Withhold: board, SelectedOnly: true}, ""},
+		{compliance.Asked{People: bob, Rooms: []string{"closedword"}, SelectedOnly: true}, "closedword"},
+		{compliance.Asked{Rooms: lobby}, "holdword"},
+		{compliance.Asked{Rooms: lobby, SelectedOnly: true}, ""},
+		{compliance.Asked{Rooms: lobby, WithoutMatches: true}, ""},
+		{compliance.Asked{Withhold: board, WithoutMatches: true, SelectedOnly: true}, "closedword"},
 	} {
 		for _, k := range append(caseKinds, rsmfKind) {
-			for knows07, want := range map[bool]string{false: c.before, true: c.since} {
-				l.knows07 = knows07
-				dir, key := l.exportAll(t, k, c.asked)
-				top, pages := withPage(t, dir, key)
-				verified(t, top, key)
-				found := words.FindAllString(string(received(t, dir))+pages, -1)
-				found = slices.Compact(slices.Sorted(slices.Values(found)))
-				isUnwanted := func(word string) bool { return !strings.Contains(want, word) }
-				if slices.ContainsFunc(found, isUnwanted) || k.Name == "csv" && strings.Join(found, " ") != want {
-					t.Errorf("%s, %+v, for 0.7: %t: it has %q, want %q", k.Name, c.asked, knows07, found, want)
-				}
+			dir, key := l.exportAll(t, k, c.asked)
+			top, pages := withPage(t, dir, key)
+			verified(t, top, key)
+			found := words.FindAllString(string(received(t, dir))+pages, -1)
+			found = slices.Compact(slices.Sorted(slices.Values(found)))
+			isUnwanted := func(word string) bool { return !strings.Contains(c.want, word) }
+			if slices.ContainsFunc(found, isUnwanted) || k.Name == "csv" && strings.Join(found, " ") != c.want {
+				t.Errorf("%s, %+v: it has %q, want %q", k.Name, c.asked, found, c.want)
 			}
 		}
 	}
@@ -96,10 +90,9 @@ func TestExportsNameMentionedPeople(t *testing.T) {
 	for _, k := range append(caseKinds, rsmfKind) {
 		for _, selectedOnly := range []bool{false, true} {
 			for _, c := range []struct {
-				knows07, want bool
-				room          string
-			}{{true, true, "Lobby"}, {false, false, "Lobby"}, {true, false, "secret name"}} {
-				l.knows07 = c.knows07
+				want bool
+				room string
+			}{{true, "Lobby"}, {false, "secret name"}} {
 				dir, key := l.exportAll(t, k, compliance.Asked{Rooms: []string{c.room}, SelectedOnly: selectedOnly})
 				top, pages := withPage(t, dir, key)
 				name := fmt.Sprintf("%s, selected only: %t, %+v", k.Name, selectedOnly, c)
@@ -108,9 +101,6 @@ func TestExportsNameMentionedPeople(t *testing.T) {
 				}
 				if strings.Contains(pages, "<bdi>@u4711</bdi> is <bdi>Max <Ferber></bdi>") != c.want {
 					t.Errorf("%s: the page is wrong", name)
-				}
-				if bytes.Contains(dir[proof.FileProof].Data, []byte(`/6"`)) != c.want {
-					t.Errorf("%s: the format is wrong:\n%s", name, dir[proof.FileProof].Data)
 				}
 			}
 		}

@@ -53,7 +53,7 @@ func TestCaseWithPage(t *testing.T) {
 		for _, q := range []compliance.Asked{{First: 1}, {First: m.Talk, People: []string{"Alice"}}, {First: m.Renamed, Rooms: []string{"Lobby"}}, {First: 1, People: []string{"Alice"}, SelectedOnly: true}} {
 			n++
 			l, name := ledgers[n%3], fmt.Sprintf("%s, %+v, ledger %d", k.Name, q, n%3)
-			l.page = proof.PageFormat
+			l.page = true
 			dir, key := l.exportAs(t, k, nil, q, w.Head())
 			top, pages := withPage(t, dir, key)
 			r, err := proof.Verify(top, nil, key)
@@ -77,7 +77,7 @@ func TestCaseWithPage(t *testing.T) {
 func TestPageOfAPoolThatLies(t *testing.T) {
 	w, _ := adaptertest.Scene()
 	l := saltedLedger(t, w, 0, 1)
-	l.page = proof.PageFormat
+	l.page = true
 	dir, key := l.export(t, &csv.Kind, nil, nil, 1, w.Head())
 	top, _ := withPage(t, dir, key)
 	refused := func(what, want string) {
@@ -92,7 +92,7 @@ func TestPageOfAPoolThatLies(t *testing.T) {
 	}
 	replace := func(f *fstest.MapFile, old, to string) { f.Data = bytes.ReplaceAll(f.Data, []byte(old), []byte(to)) }
 	honest := dir[proof.FileProof].Data
-	replace(dir[proof.FileProof], ",\n    \"page\": \""+proof.PageFormat+"\"", "")
+	relabel(t, dir, proof.FormatCase4, "")
 	refused("a case without a page", "index.html: the proof does not cover it")
 
 	dir[proof.FileProof].Data = honest

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/compliance/adaptertest"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -35,10 +36,14 @@ func oneOf[T any](r *rand.Rand, list ...T) (one T) {
 // newRandomFirm takes some steps. With an odd seed the pool begins in the first format, and is upgraded on the way.
 func newRandomFirm(t *testing.T, seed uint64, steps int) *randomFirm {
 	t.Helper()
-	f := &randomFirm{World: adaptertest.NewWorld(), random: rand.New(rand.NewPCG(seed, 57))}
+	format := event.NewestFormat
+	if seed%2 == 1 {
+		format = oldlog.Format02
+	}
+	f := &randomFirm{World: adaptertest.NewWorldIn(format), random: rand.New(rand.NewPCG(seed, 57))}
 	f.strays = seed%3 == 0
 	domain := adaptertest.Domain
-	f.Must(trusted(&chat.FormPool{Domain: domain, PoolURI: "sip:parley@" + domain, Before03: seed%2 == 1}))
+	f.Must(trusted(&chat.FormPool{Domain: domain, PoolURI: "sip:parley@" + domain}))
 	f.startNode("n1")
 	f.startNode("n2")
 	f.Must(trusted(&chat.CreateCategory{ID: adaptertest.General, Info: event.CategoryInfo{Name: "General",
@@ -62,7 +67,7 @@ func newRandomFirm(t *testing.T, seed uint64, steps int) *randomFirm {
 		f.Wait(oneOf(f.random, 0, 0, 0, time.Hour))
 		oneOf(f.random, f.visit, f.visit, f.write, f.write, f.mark, f.mark, f.change, f.remove)()
 	}
-	if !f.State().Uses(event.Format05) {
+	if !f.State().Uses(event.NewestFormat) {
 		t.Fatal("the pool was not upgraded")
 	}
 	return f

@@ -102,8 +102,8 @@ func (c *Case) ByOthers() recipients.Received {
 // ByOthersWithRooms returns what ByOthers would if the auditor had asked for Asked.WithRooms.
 func (c *Case) ByOthersWithRooms(ctx context.Context, src Source) (recipients.Received, error) {
 	wide := *c
-	wide.asked.WithRooms = true
-	wide.asked, wide.direct, wide.received = wide.asked.implied(), newConversations(), newReception(c.received.base)
+	wide.asked.WithRooms, wide.asked.WithConversations = true, true
+	wide.direct, wide.received = newConversations(), newReception(c.received.base)
 	if err := wide.findConversations(ctx, src, 1, c.read); err != nil {
 		return nil, err
 	}

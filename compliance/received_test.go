@@ -18,6 +18,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -96,7 +97,7 @@ func TestCaseWithRooms(t *testing.T) {
 	o := aliceInRooms(t)
 	for _, kind := range []*compliance.Kind{&csv.Kind, &jsonl.Kind, &eml.Kind, &lyncxml.Kind, &actiance.Kind} {
 		for _, selectedOnly := range []bool{false, true} {
-			dir, key := o.caseOf(kind, "",
+			dir, key := o.caseOf(kind,
 				compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true, SelectedOnly: selectedOnly})
 			r := mustVerify(t, dir, key)
 			// The text of the removed room is erased.
@@ -114,23 +115,23 @@ func TestCaseWithRooms(t *testing.T) {
 			}
 		}
 	}
-	dir, key := o.caseOf(&csv.Kind, "",
+	dir, key := o.caseOf(&csv.Kind,
 		compliance.Asked{First: 1, People: []string{"alice"}, Rooms: []string{"Desk"}, WithRooms: true})
 	if r := mustVerify(t, dir, key); textsIn(dir) != "got-offline" || len(r.Case.Received) != 1 {
 		t.Errorf("in one room: %s, %v", textsIn(dir), r.Case.Received)
 	}
 	for _, selectedOnly := range []bool{false, true} {
-		dir, key := o.caseOf(&csv.Kind, "", compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true,
+		dir, key := o.caseOf(&csv.Kind, compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true,
 			Withhold: []string{"Lobby"}, SelectedOnly: selectedOnly})
 		r := mustVerify(t, dir, key)
 		if textsIn(dir) != "got-offline got-directly" || r.Case.Withheld[0].Messages != 2 {
 			t.Errorf("without the lobby: %s, %v", textsIn(dir), r.Case.Withheld)
 		}
 	}
-	format, cover := o.cover(&csv.Kind, compliance.Asked{People: []string{"alice"}, WithRooms: true})
-	if format != proof.PageFormat3 || !strings.Contains(cover, "received or read in rooms: 4 messages") ||
+	cover := o.cover(&csv.Kind, compliance.Asked{People: []string{"alice"}, WithRooms: true})
+	if !strings.Contains(cover, "received or read in rooms: 4 messages") ||
 		!strings.Contains(cover, "Which messages the chosen people received.") {
-		t.Errorf("the cover of the format %s is %s", format, cover)
+		t.Errorf("the cover is %s", cover)
 	}
 }
 
@@ -155,7 +156,6 @@ func TestCaseWithRooms_period(t *testing.T) {
 	o.importInto(others, bob, asked.Until, "canary-imported-elsewhere")
 
 	l := newLedger(t, o.World, 0)
-	l.custodians = true
 	c, err := compliance.Find(t.Context(), l, asked, last, nil) // the rest happens before the checkpoint
 	if err != nil {
 		t.Fatal(err)
@@ -201,12 +201,12 @@ func TestCaseCannotHideAReceivedMessage(t *testing.T) {
 	} {
 		o := newOffice(t)
 		asked := compliance.Asked{First: c.story(o), People: []string{"alice"}, WithConversations: true}
-		dir, key := o.caseOf(&csv.Kind, "", asked)
+		dir, key := o.caseOf(&csv.Kind, asked)
 		p, err := proof.ParseProof(dir[proof.FileProof].Data)
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Format, p.Case.WithRooms = proof.FormatCase4, true
+		p.Case.WithRooms = true
 		if dir[proof.FileProof].Data, err = p.Encode(); err != nil {
 			t.Fatal(err)
 		}
@@ -235,19 +235,26 @@ func aliceFromSlack(t *testing.T) *office {
 	return o
 }
 
+// Release 0.4 took imported direct messages for ordinary rooms.
+func TestVerifierNoticesUnlistedImportedConversations(t *testing.T) {
+	dir, key := aliceFromSlack(t).caseOf(&csv.Kind, compliance.Asked{First: 1, People: []string{"alice"}})
+	p, err := proof.ParseProof(dir[proof.FileProof].Data)
+	noError(t, err)
+	p.Format, p.Case.WithConversations = proof.FormatCaseWithCustodians, true
+	dir[proof.FileProof].Data, err = p.Encode()
+	noError(t, err)
+	whole(t, dir)
+	r := mustVerify(t, dir, key)
+	if v := r.Verdict(); r.Said.UnlistedImports != 4 || !v.Has(verdict.LeftOut) {
+		t.Errorf("%d rooms may have direct messages, want 4; the gaps are %v", r.Said.UnlistedImports, v.Gaps)
+	}
+}
+
 func TestCaseWithImportedConversations(t *testing.T) {
 	o := aliceFromSlack(t)
 	asked := compliance.Asked{First: 1, People: []string{"alice"}, WithConversations: true}
-	dir, key := o.caseOf(&csv.Kind, "", asked)
-	if got := mustVerify(t, dir, key).Said.UnlistedImports; got != 4 {
-		t.Errorf("the verifier notices %d rooms that may have direct messages, want 4", got)
-	}
-	if !bytes.Contains(dir[proof.FileProof].Data, []byte(proof.FormatCaseWithCustodians)) || textsIn(dir) != "" {
-		t.Errorf("for a verifier of 0.4 the case has %s", textsIn(dir))
-	}
-	asked.WithImportedConversations = true
 	for _, asked.SelectedOnly = range []bool{false, true} {
-		dir, key = o.caseOf(&csv.Kind, "", asked)
+		dir, key := o.caseOf(&csv.Kind, asked)
 		r := mustVerify(t, dir, key)
 		if textsIn(dir) != "got-as-member got-as-author" || len(r.Case.ImportedConversations) != 2 {
 			t.Errorf("selected only: %v: the case has %s, and %+v", asked.SelectedOnly, textsIn(dir), r.Case)

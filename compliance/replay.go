@@ -45,13 +45,6 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 	return replay{feed: feed, from: from, to: to, base: base, adapter: mk}.run(ctx, src, each)
 }
 
-// ReplayRefused is Replay for the refused mails of a feed that are not released. Its results have only their files, and
-// no receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text or file.
-func ReplayRefused(ctx context.Context, src Source, feed *chat.Feed, from, to event.Offset,
-	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
-	return Replayer{Log: src, Adapter: mk}.Refused(ctx, feed, from, to, each)
-}
-
 // Replayer replays without keeping the files of a cut in memory.
 type Replayer struct {
 	Log     Source
@@ -64,7 +57,8 @@ func (r Replayer) All(ctx context.Context, feed string, from, to event.Offset, e
 	return replay{feed: feed, from: from, to: to, adapter: r.Adapter, spool: r.Spool}.run(ctx, r.Log, each)
 }
 
-// Refused is ReplayRefused.
+// Refused is All for the refused mails of a feed that are not released. Its results have only their files, and no
+// receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text or file.
 func (r Replayer) Refused(
 	ctx context.Context, feed *chat.Feed, from, to event.Offset, each func(Replayed) error,
 ) error {

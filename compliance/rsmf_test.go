@@ -353,7 +353,7 @@ func TestRSMFOfImportedDirectMessages(t *testing.T) {
 		{compliance.Asked{First: first, SelectedOnly: true}, 1, 1, 1},
 		{compliance.Asked{First: first, Withhold: []string{"Renamed"}}, 0, 0, 1},
 	} {
-		dir, key := o.caseOf(rsmfKind, "", test.asked)
+		dir, key := o.caseOf(rsmfKind, test.asked)
 		listed, all := mustVerify(t, dir, key).Case.ImportedDirect, ""
 		for _, f := range rsmfFiles(t, dir) {
 			all += outline(t, f)
@@ -376,7 +376,7 @@ func eachRSMFExport(t *testing.T, visit func(name string, limits rsmf.Limits, di
 	options := [][]event.FeedOption{{{Name: "files", Value: "true"}}, nil, {{Name: "files", Value: "false"}}}
 	for first, l := range map[event.Offset]*ledger{review.secondDay: newLedger(t, review.World, 0),
 		marks.Renamed: saltedLedger(t, scene, 0, marks.Talk)} {
-		l.page, l.custodians = proof.PageFormat, true
+		l.page = true
 		l.commitIndex(t)
 		for i, asked := range []compliance.Asked{{First: 1}, {First: first}, {First: 1, People: []string{"bob"}},
 			{First: 1, People: []string{"carol"}, WithConversations: true},

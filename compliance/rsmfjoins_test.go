@@ -186,17 +186,3 @@ func TestRSMFWithFalsePresenceIsNotProven(t *testing.T) {
 		}
 	}
 }
-
-func TestRSMFForAnEarlierVerifierHasNoJoins(t *testing.T) {
-	w, first := comingAndGoing(t)
-	l := newLedger(t, w.World, 0)
-	for format, joins := range map[string]bool{proof.FormatCase4: false, proof.FormatCase5: true} {
-		l.withoutJoins = !joins
-		dir, key := l.exportAs(t, rsmfKind, nil, compliance.Asked{First: first}, w.Head())
-		verified(t, dir, key)
-		got := outline(t, rsmfFiles(t, dir)[boardFile("2026-01-05")])
-		if !bytes.Contains(dir[proof.FileProof].Data, []byte(format)) || strings.Contains(got, "\njoin ") != joins {
-			t.Errorf("want %s, got %.40s with\n%s", format, dir[proof.FileProof].Data, got)
-		}
-	}
-}

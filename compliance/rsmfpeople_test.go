@@ -9,7 +9,6 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/adaptertest"
-	"parley/compliance/proof"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -19,7 +18,7 @@ import (
 func (w *reviewWorld) checkParticipants(day string, asked compliance.Asked, want string) (f *rsmfFile) {
 	w.t.Helper()
 	l := newLedger(w.t, w.World, 0)
-	l.page, l.custodians = proof.PageFormat, true
+	l.page = true
 	for _, asked.SelectedOnly = range []bool{false, true} {
 		dir, key := l.exportAs(w.t, rsmfKind, nil, asked, w.Head())
 		top, _ := withPage(w.t, dir, key)

@@ -57,13 +57,13 @@ func (s *stage) change(how func(*event.RoomInfo)) {
 	s.Must(trusted(&chat.ChangeRoom{ID: adaptertest.Lobby, Info: r.Info}))
 }
 
-func (s *stage) raise() { s.Must(trusted(&chat.RaiseFormat{Members: []event.NodeID{"n1"}})) }
+func (s *stage) raise() { s.RaiseFormat(event.NewestFormat) }
 
 // seen has texts that a room sees, and that are not the text of a message.
 var seen = []string{"early topic", "fix the rate", "hidden words", "sell before the news.txt", "imported RTF", "shown text", "https://target.test/",
 	"late topic", "New name", "new description", "first description", "the replacement"}
 
-// play lets rooms see all that. raise says that the pool begins to use format 0.3 meanwhile.
+// play lets rooms see all that. raise says that the pool is upgraded meanwhile.
 func (s *stage) play(raise bool) {
 	s.change(func(i *event.RoomInfo) { i.Topic = seen[0] })
 	s.post(chat.Post{Text: "good morning", RTF: `{\rtf1 \'66ix the rate\par{\v hidden words}}`})

@@ -256,15 +256,14 @@ func TestCaseHasLinkedFiles(t *testing.T) {
 	for _, c := range []struct {
 		salted event.Offset
 		only   bool
-		want   proof.Shared
-	}{{1, false, all}, {1, true, all}, {w.Head(), false, all}, {0, true, all}, {0, false, proof.Shared{Unselected: 4}}} {
+	}{{1, false}, {1, true}, {w.Head(), false}, {0, true}, {0, false}} {
 		dir, key := saltedLedger(t, w, 0, c.salted).exportAs(t, &csv.Kind, []event.FeedOption{{Name: "files", Value: "true"}},
 			compliance.Asked{First: first, People: []string{"alice"}, SelectedOnly: c.only}, w.Head())
-		if got := verified(t, dir, key).Said.Shared; got != c.want {
+		if got := verified(t, dir, key).Said.Shared; got != all {
 			t.Errorf("%+v: %+v", c, got)
 		}
 		for _, other := range [][]byte{nil, []byte("late")} {
-			if c.want == all && findings(t, dir, key, proof.SharedDir+"/"+early.File.Name("early"), other) == "" {
+			if findings(t, dir, key, proof.SharedDir+"/"+early.File.Name("early"), other) == "" {
 				t.Errorf("%+v: a file has the content %q, and nothing is found", c, other)
 			}
 		}

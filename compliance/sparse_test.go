@@ -20,7 +20,6 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
-	"parley/compliance/proof"
 	"parley/internal/past/logreplay"
 	"parley/internal/testutil/suite"
 	"parley/internal/views/auditindex"
@@ -88,7 +87,7 @@ func storedWorld(t *testing.T, w *adaptertest.World, block event.Offset) (*index
 	x := newIndexed(t, log, block, 97)
 	_, err := log.Erase(t.Context(), w.Head()/2)
 	noError(t, err)
-	l := &ledger{World: w, custodians: true, knows05: true}
+	l := &ledger{World: w}
 	l.files = extensionFiles{l}
 	for e, err := range logreplay.Events(t.Context(), log, 1, w.Head()) {
 		noError(t, err)
@@ -124,7 +123,7 @@ func randomQuestion(r *rand.Rand, l *ledger) (q compliance.Asked, last event.Off
 		q.Withhold = nil
 	}
 	if len(q.People) > 0 {
-		q.WithConversations, q.WithImportedConversations, q.WithRooms = r.IntN(2) == 0, true, r.IntN(3) == 0
+		q.WithConversations, q.WithRooms = r.IntN(2) == 0, r.IntN(3) == 0
 	}
 	times := []event.Time{oneOf(r, l.events...).At, oneOf(r, l.events...).At}
 	q.Since, q.Until = oneOf(r, 0, slices.Min(times), slices.Min(times)), oneOf(r, 0, slices.Max(times))
@@ -155,7 +154,7 @@ func TestSparseCaseIsTheSameAsAFullOne(t *testing.T) {
 			for range 60 {
 				q, last := randomQuestion(f.random, l)
 				format := oneOf(f.random, formats...)
-				l.page = oneOf(f.random, "", proof.PageFormat)
+				l.page = oneOf(f.random, false, true)
 				export := func(sparse bool) fstest.MapFS {
 					c, last, err := x.findCase(t, l, q, last, sparse)
 					if err != nil {
@@ -349,8 +348,8 @@ func TestSparseCaseStopsAtAnUnknownKind(t *testing.T) {
 	adapter := func(fs compliance.FS) (compliance.Adapter, error) {
 		return csv.Kind.New(compliance.Env{Node: "n1", FS: fs, Dir: "case"}, compliance.NewOptions(nil))
 	}
-	_, err = c.Export(t.Context(), log, q.First, unknown.Offset, unknown.Offset, unknown.Offset, adapter,
-		func(compliance.Part) error { return nil }, func(event.Envelope) error { return nil })
+	_, err = c.Write(t.Context(), log, q.First, unknown.Offset, unknown.Offset, unknown.Offset, adapter,
+		func(compliance.Part) error { return nil }, func(compliance.Cut, event.Envelope) error { return nil })
 	if !errors.Is(err, chat.ErrContradiction) {
 		t.Errorf("the error is %v", err)
 	}

@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -21,6 +21,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
+	"parley/internal/storage/archivewatch"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/projectionstest"
@@ -38,7 +39,7 @@ func TestDeliveriesAcrossTimelines(t *testing.T) {
 func acrossTimelines(t *testing.T, kind *compliance.Kind) {
 	w, _ := adaptertest.Scene()
 	adaptertest.Late(w)
-	w.Must(trusted(&chat.RaiseFormat{Members: []event.NodeID{"n1", "n2"}}))
+	w.RaiseFormat(event.NewestFormat)
 	disk := adaptertest.NewDisk()
 	adapter := func(fs compliance.FS, info *event.FeedInfo) (compliance.Adapter, error) {
 		return kind.New(compliance.Env{Node: "n1", FS: fs}, compliance.OptionsOf(info))
@@ -141,18 +142,17 @@ func TestWatchSkipsOtherTimelines(t *testing.T) {
 	deliver(4, 6, own)
 	write(4, 9, 0)
 	write(4, 6, other)
-	var forged []compliance.Fault
+	var forged []fault
 	for _, name := range []string{write(2, 3, 0), write(4, 5, other+1), write(7, 8, own), write(7, 9, other+1)} {
-		forged = append(forged, compliance.Fault{Name: name, What: "foreign"})
+		forged = append(forged, fault{name: name, what: archivewatch.Foreign})
 	}
 	list, run := receiptsOf(t, l)
 	projectionstest.Wait(t, run, l.Head().Offset)
-	watch := compliance.NewWatch(list, "arc", dir, "n1")
-	watch.Timeline, watch.MarkedTimelines = own, []uint64{other}
-	if got, err := watch.Look(t.Context(), l.Head().At); err != nil || fmt.Sprint(got) != fmt.Sprint(forged) {
-		t.Errorf("got %v, %v\nwant %v", got, err, forged)
-	}
-	if watch.Skipped() != 2 {
-		t.Errorf("%d files were skipped", watch.Skipped())
+	watch := newWatch(list)
+	watch.Timelines = func(context.Context, string) ([]uint64, error) { return []uint64{other}, nil }
+	found, err := watch.Look(t.Context(), archivewatch.Settings{Dir: dir, Timeline: own}, l.Head().At)
+	noError(t, err)
+	if got := faultsOfN1(found); !slices.Equal(got, forged) || found.Skipped != 2 {
+		t.Errorf("got %v, and %d skipped files\nwant %v", got, found.Skipped, forged)
 	}
 }

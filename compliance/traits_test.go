@@ -14,7 +14,6 @@ import (
 func TestTraitsReachArchives(t *testing.T) {
 	s := newStage()
 	s.raise()
-	s.Must(trusted(&chat.FinishUpgrade{Members: []event.NodeID{"n1"}, Format: chat.NewestFormat()}))
 	s.post(chat.Post{Text: "Trait: a=1\n[Trait: a=1]", Traits: traits.Sample()})
 	s.Must(trusted(&chat.ImportMessages{Room: adaptertest.Lobby, Source: "old.test",
 		Messages: []chat.ImportedMessage{{ID: 100, Author: adaptertest.Bob, PostedAt: 1e18, Text: "old", Traits: traits.Sample()}}}))

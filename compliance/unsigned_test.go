@@ -56,17 +56,17 @@ func TestUnsigned(t *testing.T) {
 
 	o, first := aliceAndOthers(t)
 	asked := compliance.Asked{First: first, People: []string{"alicia"}, WithConversations: true}
-	direct, directKey := o.caseOf(&csv.Kind, "", asked)
+	direct, directKey := o.caseOf(&csv.Kind, asked)
 	const alice = adaptertest.Alice
 	asked = compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true}
-	inRooms, roomsKey := aliceInRooms(t).caseOf(&csv.Kind, "", asked)
-	fromSlack, slackKey := aliceFromSlack(t).caseOf(&csv.Kind, "", asked)
+	inRooms, roomsKey := aliceInRooms(t).caseOf(&csv.Kind, asked)
+	fromSlack, slackKey := aliceFromSlack(t).caseOf(&csv.Kind, asked)
 	privileged, _ := privilegedWorld(t)
 	asked = compliance.Asked{First: 1, Withhold: []string{"secret name"}}
 	withheld, withheldKey := newLedger(t, privileged.World, 0).exportAs(t, &csv.Kind, nil, asked, privileged.Head())
-	inRSMF, rsmfKey := aliceFromSlack(t).caseOf(rsmfKind, "", compliance.Asked{First: 1})
+	inRSMF, rsmfKey := aliceFromSlack(t).caseOf(rsmfKind, compliance.Asked{First: 1})
 	indiscreet := indiscreetLedger(t)
-	indiscreet.page, indiscreet.knows07 = "", true
+	indiscreet.page = false
 	discreet, discreetKey := indiscreet.exportAll(t, &csv.Kind,
 		compliance.Asked{Withhold: []string{"secret name"}, WithoutMatches: true})
 	culled, culledKey := newFalcon(t).ledger().exportEither(t, &csv.Kind, nil, compliance.Asked{})
@@ -194,7 +194,7 @@ func TestUnsigned(t *testing.T) {
 			u.Case.Newer = &proof.CaseLater{Messages: 7, First: u.Case.Until + 2, Last: u.Case.Until + 1}
 		}, nil},
 		{"case.with_conversations", "claimed in the format of 0.3", inCSV, key,
-			func(u unsigned) { u.Case.WithConversations = true }, nil},
+			func(u unsigned) { u.Format, u.Case.WithConversations = proof.FormatSaltedCase, true }, nil},
 		{"case.with_conversations", "denied", direct, directKey,
 			func(u unsigned) { u.Case.WithConversations = false }, nil},
 		{"case.conversations", "fewer", direct, directKey,
@@ -220,7 +220,7 @@ func TestUnsigned(t *testing.T) {
 		{"case.hidden", "after the case", inRooms, roomsKey,
 			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last + 1} }, nil},
 		{"case.hidden", "in the format of 0.3", inCSV, key,
-			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last} }, nil},
+			func(u unsigned) { u.Format, u.Case.Hidden = proof.FormatSaltedCase, []event.Offset{u.Last} }, nil},
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.without_policy_matches", "in an earlier format", inRooms, roomsKey,
@@ -333,7 +333,7 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Losses = []verdict.Loss{{Noticed: true}} }, nil},
 		{"sure_until", "claimed", set.dir, set.key, func(u unsigned) { u.SureUntil = 1 },
 			func(r *proof.Report) bool { return r.SureUntil == 1 }},
-		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},
+		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = "parley-page/1" }, nil},
 		{"case.page", "of no format", inCSV, key, func(u unsigned) { u.Case.Page = "none" }, nil},
 		{"case.parts.first", "later", inCSV, key, func(u unsigned) { u.Case.Parts[0].First++ }, nil},
 		{"case.parts.last", "earlier", inCSV, key, func(u unsigned) { u.Case.Parts[0].Last-- }, nil},

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/compliance"
+	"parley/internal/storage/archivewatch"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/projectionstest"
@@ -31,6 +34,30 @@ func receiptsOf(t *testing.T, l *projectionstest.Log) (*receipts.Receipts, *proj
 		t.Fatal(err)
 	}
 	return list, run
+}
+
+// newWatch returns a watch of the feed arc that reads all files at each look.
+func newWatch(list *receipts.Receipts) *archivewatch.Watch {
+	w := archivewatch.New(list, "arc")
+	w.Thorough = 1 << 20
+	return w
+}
+
+// fault is a file that is not as it was delivered, with the range of its delivery.
+type fault struct {
+	name, what  string
+	first, last event.Offset
+}
+
+// faultsOfN1 returns the wrong files, and the missing ones that node n1 has delivered, by name.
+func faultsOfN1(found *archivewatch.Findings) (faults []fault) {
+	for _, f := range slices.Concat(found.Missing, found.Wrong) {
+		if f.What != archivewatch.Missing || f.By == "n1" {
+			faults = append(faults, fault{f.Name, f.What, f.First, f.Last})
+		}
+	}
+	slices.SortFunc(faults, func(a, b fault) int { return strings.Compare(a.name, b.name) })
+	return faults
 }
 
 // Each missing, altered or foreign file of a feed is found, and nothing else.
@@ -56,13 +83,14 @@ func TestWatch(t *testing.T) {
 	write(name(10, 12, ".csv"), "not finished")
 	write("other-"+a, "of another feed")
 	list, run := receiptsOf(t, l)
-	w := compliance.NewWatch(list, "arc", dir, "n1")
+	w := newWatch(list)
 	look := func(want string) {
 		t.Helper()
 		projectionstest.Wait(t, run, l.Head().Offset)
-		got, err := w.Look(t.Context(), l.Head().At)
-		if err != nil || fmt.Sprint(got) != want {
-			t.Errorf("got %v, %v\nwant %s", got, err, want)
+		found, err := w.Look(t.Context(), archivewatch.Settings{Dir: dir}, l.Head().At)
+		noError(t, err)
+		if got := faultsOfN1(found); found.Unreadable != nil || fmt.Sprint(got) != want {
+			t.Errorf("got %v, %v\nwant %s", got, found.Unreadable, want)
 		}
 	}
 	look("[]")
@@ -132,14 +160,8 @@ func TestWatch(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, sums)); err != nil {
 		t.Fatal(err)
 	}
-	w = compliance.NewWatch(list, "arc", dir, "n1")
+	w = newWatch(list)
 	look(fmt.Sprintf("[{%s missing 4 6}]", sums))
-
-	// Earlier files stay where they were when a feed gets another directory.
-	for _, d := range []string{"/old", dir} {
-		l.Add(event.Draft{Event: &event.FeedSet{Feed: "arc", Info: event.FeedInfo{Options: []event.FeedOption{{Name: "dir", Value: d}}}}})
-	}
-	look("[]")
 }
 
 // The files in the earlier directory of a feed are compared too, also after the feed was removed. Those that were moved to another
@@ -173,16 +195,16 @@ func TestWatchEarlierDirectory(t *testing.T) {
 
 	list, run := receiptsOf(t, l)
 	projectionstest.Wait(t, run, l.Head().Offset)
-	if dirs, err := compliance.NewPlaces(list, "n1").Dirs(); err != nil || fmt.Sprint(dirs) != fmt.Sprint(map[string][]string{"arc": {old, present}, "gone": {old}}) {
+	if dirs, err := compliance.DeliveredDirs(list, "n1"); err != nil || fmt.Sprint(dirs) != fmt.Sprint(map[string][]string{"arc": {old, present}, "gone": {old}}) {
 		t.Errorf("%v %v", dirs, err)
 	}
-	w, now := compliance.NewWatch(list, "arc", old, "n1"), compliance.NewWatch(list, "arc", present, "n1")
+	w := newWatch(list)
 	look := func(want string) {
 		t.Helper()
-		for w, want := range map[*compliance.Watch]string{w: want, now: "[]"} {
-			if got, err := w.Look(t.Context(), l.Head().At); err != nil || fmt.Sprint(got) != want {
-				t.Errorf("got %v, %v\nwant %s", got, err, want)
-			}
+		found, err := w.Look(t.Context(), archivewatch.Settings{Dir: present}, l.Head().At)
+		noError(t, err)
+		if got := faultsOfN1(found); found.Unreadable != nil || fmt.Sprint(got) != want {
+			t.Errorf("got %v, %v\nwant %s", got, found.Unreadable, want)
 		}
 	}
 	look("[]")
@@ -192,26 +214,4 @@ func TestWatchEarlierDirectory(t *testing.T) {
 		}
 	}
 	look(fmt.Sprintf("[{%s missing 1 1} {%s altered 2 2}]", a, b))
-}
-
-// A directory that lacks most of its files may be a bare mount point.
-func TestWatchMostlyMissing(t *testing.T) {
-	l, dir := projectionstest.NewLog(t), t.TempDir()
-	sum := sha256.Sum256(nil)
-	name := func(n event.Offset) string { return fmt.Sprintf("arc-%020d-%020d.csv", n, n) }
-	for n := event.Offset(1); n <= 4; n++ {
-		l.Add(event.Draft{Meta: event.Meta{By: event.NodePrincipal("n1")},
-			Event: &event.FeedReceipt{Feed: "arc", First: n, Last: n, Name: name(n), SHA256: sum[:]}})
-	}
-	list, run := receiptsOf(t, l)
-	projectionstest.Wait(t, run, l.Head().Offset)
-	w := compliance.NewWatch(list, "arc", dir, "n1")
-	for found := event.Offset(1); found <= 4; found++ {
-		if err := os.WriteFile(filepath.Join(dir, name(found)), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := w.Look(t.Context(), l.Head().At); err != nil || w.MostlyMissing() != (found == 1) {
-			t.Errorf("with %d of 4 files: %v, %v", found, w.MostlyMissing(), err)
-		}
-	}
 }

@@ -87,7 +87,7 @@ func runningPrivilegedWorld(t *testing.T) (m *marked, first event.Offset) {
 func TestWithheldRoom(t *testing.T) {
 	m, first := privilegedWorld(t)
 	l := newLedger(t, m.World, 0)
-	l.page, l.custodians = proof.PageFormat, true
+	l.page = true
 	secrets, files := regexp.MustCompile(`secret[ a-z]*`), []event.FeedOption{{Name: "files", Value: "true"}}
 	for _, k := range append(caseKinds, rsmfKind) {
 		for _, test := range []struct {
@@ -143,7 +143,7 @@ func TestWithheldConversationsInAPeriod(t *testing.T) {
 	asked.Withhold = []string{string(native), string(advice), string(imported)}
 
 	l := newLedger(t, o.World, 0)
-	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	l.page = true
 	for _, format := range []struct {
 		kind    *compliance.Kind
 		options []event.FeedOption
@@ -244,14 +244,14 @@ func TestWithheldRoomWithoutSalts(t *testing.T) {
 }
 
 // The cover counts linked files of other rooms, and does not call a placeholder address a person.
-func TestCoverOfVersion05(t *testing.T) {
+func TestCoverOfOtherRoomsFilesAndFormerAddresses(t *testing.T) {
 	m, _ := privilegedWorld(t)
 	bob := m.State().People().ID(adaptertest.Bob)
 	alias := event.FormerAddressImported{User: event.Principal("sip:bob@old.test").Park(bob), Until: 1, ID: bob}
 	same := event.FormerAddressImported{User: adaptertest.Bob.Park(bob), Until: 1, ID: bob}
 	m.do("admin:root", &chat.ImportFormerAddresses{List: []event.FormerAddressImported{alias, same}})
 	l := newLedger(t, m.World, 0)
-	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	l.page = true
 	asked := compliance.Asked{First: 1, People: []string{"bob"}, Rooms: []string{"Lobby"}}
 	dir, key := l.exportAs(t, &csv.Kind, []event.FeedOption{{Name: "files", Value: "true"}}, asked, m.Head())
 	_, pages := withPage(t, dir, key)

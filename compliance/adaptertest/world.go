@@ -52,17 +52,36 @@ func (w *World) Do(r chat.Request) (chat.Outcome, error) {
 	if err != nil && len(d.Events) == 0 { // the events of a refusal record the attempt
 		return chat.Outcome{}, err
 	}
-	for _, draft := range d.Events {
+	if err := w.commit(d.Events); err != nil {
+		return chat.Outcome{}, err
+	}
+	return chat.Outcome{Offset: event.Offset(len(w.events)), At: w.now, Result: d.Result}, err
+}
+
+// RaiseFormat records, one second after the last command, that the pool now uses a later format.
+func (w *World) RaiseFormat(format string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.now += 1e9
+	meta := event.Meta{By: admin, Salted: w.state.SaltsEvents()}
+	if err := w.commit([]event.Draft{{Meta: meta, Event: &event.FormatRaised{Format: format}}}); err != nil {
+		panic(fmt.Sprintf("raise the format to %s: %v", format, err))
+	}
+}
+
+// commit folds events, and appends them to the log. The caller holds mu.
+func (w *World) commit(drafts []event.Draft) error {
+	for _, draft := range drafts {
 		e := event.Envelope{Offset: event.Offset(len(w.events) + 1), At: w.now, Meta: draft.Meta, Event: draft.Event}
 		if err := w.state.Fold(e, nil); err != nil {
-			return chat.Outcome{}, err
+			return err
 		}
 		w.events = append(w.events, e)
 	}
 	w.seen = w.state.Clone()
 	close(w.moved)
 	w.moved = make(chan struct{})
-	return chat.Outcome{Offset: event.Offset(len(w.events)), At: w.now, Result: d.Result}, err
+	return nil
 }
 
 // Wait lets time pass before the next command.

@@ -32,7 +32,7 @@ type SMTPConfig struct {
 	Rate     int // the most messages in a minute; 0: any number
 }
 
-// PassOver is the name of the option for SMTPConfig.PassOver. Versions before 0.3 do not know it.
+// PassOver is the name of the option for SMTPConfig.PassOver.
 const PassOver = "pass_over"
 
 // leastLimit is what every server must take (RFC 5321 section 4.5.3.1.7).

@@ -196,10 +196,3 @@ func List(dir fs.FS) (out Listing, err error) {
 	}
 	return out, nil
 }
-
-// Files returns the files that the entries in a directory name, in order, to be copied next to a proof. It checks
-// nothing.
-func Files(dir fs.FS) (names []string, err error) {
-	l, err := List(dir)
-	return l.Files, err
-}

@@ -19,14 +19,6 @@ import (
 
 const fileCover = "index.html"
 
-// Covering has what the writer of a report needs for its verdict.
-type Covering struct {
-	// Cover asks for the cover with the verdict, which needs parley-verify 0.6. A report also gets it if its own text
-	// could conceal a loss or a trial copy.
-	Cover  bool
-	Losses []verdict.Loss // all of the log
-}
-
 // understates reports whether the lost times that the text of a report names omit a part of a loss.
 func understates(reported []event.Period, losses []verdict.Loss) bool {
 	return slices.ContainsFunc(losses, func(loss verdict.Loss) bool {
@@ -36,12 +28,8 @@ func understates(reported []event.Period, losses []verdict.Loss) bool {
 	})
 }
 
-// addCover adds the cover to proof.json if the report gets one. reported has the lost times that its text names.
-func (c *Covering) addCover(p *Proof, r *Report, reported []event.Period) {
-	if c.Cover || r.trial || understates(reported, r.lossesInPeriod(c.Losses)) {
-		p.cover, p.Losses = PageFormat4, r.losses
-	}
-}
+// addCover adds the cover of a report to proof.json, with the losses that the cover names.
+func (p *Proof) addCover(r *Report) { p.cover, p.Losses = page.Format4, r.losses }
 
 // signedReport returns what a verifier knows of a report before it reads the events.
 func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Report, error) {
@@ -107,12 +95,12 @@ func (r *Report) coverSupervision(report *review.Report) {
 	if understates(report.Lost, r.losses) {
 		report.RestateLosses(r.lossSentences())
 	}
-	report.PrintVerdict(r.coverVerdict(), r.needs07())
+	report.PrintVerdict(r.coverVerdict(), bool(r.needs07))
 }
 
 func (r *Report) wallCover() []byte {
-	document := page.Document{Format: PageFormat4, Kind: "Report on an information barrier",
-		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport, Needs07: r.needs07()}
+	document := page.Document{Format: page.Format4, Kind: "Report on an information barrier",
+		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport, Needs07: bool(r.needs07)}
 	return document.HTML()
 }
 

@@ -10,18 +10,18 @@ import (
 	"parley/log/event"
 )
 
-// A rollback can be recorded long after a report's last event. The report then gets its cover unasked.
+// A rollback can be recorded long after a report's last event.
 func TestCoversOfReports(t *testing.T) {
 	b := newBank(t)
 	b.must(olivia, wallOfDeals())
 	d, _ := reviewedDesk(t)
 	late := []verdict.Loss{{Event: 9999, Cause: verdict.Rollback, Since: 1, Until: d.now + hour}}
-	for want, covering := range map[verdict.Result]proof.Covering{
-		verdict.Proven:       {Cover: true, Losses: []verdict.Loss{{Cause: verdict.Restore, Since: 1, Until: 2}}},
-		verdict.ProvenInPart: {Losses: late},
+	for want, losses := range map[verdict.Result][]verdict.Loss{
+		verdict.Proven:       {{Cause: verdict.Restore, Since: 1, Until: 2}},
+		verdict.ProvenInPart: late,
 	} {
 		source := d.source()
-		b.covering, source.Covering = covering, covering
+		b.losses, source.Losses = losses, losses
 		supervision, err := d.writeReport(source, allTime)
 		d.check(err)
 		for _, dir := range []fstest.MapFS{b.prove(deals, event.Period{}), supervision} {
@@ -43,22 +43,21 @@ func TestCoversOfReports(t *testing.T) {
 	}
 }
 
-// A program that does not ask for the cover keeps its earlier verifier, as long as the report's text names each loss.
-func TestReportThatNamesItsLossNeedsNoCover(t *testing.T) {
+// The pool can know of a longer loss than the events of the report show.
+func TestReportNamesALossOnce(t *testing.T) {
 	b := newBank(t)
 	b.must(olivia, wallOfDeals())
 	kept := b.now
 	b.now += hour
 	b.commit(draft("node:n1", "", &event.PoolRecovered{After: kept, Lost: []event.NodeID{"n2"}}))
-	for since, wantsCover := range map[event.Time]bool{kept: false, kept - 1: true} {
-		b.covering.Losses = []verdict.Loss{{Cause: verdict.Recovery, Since: since, Until: b.now}}
+	for _, since := range []event.Time{kept, kept - 1} {
+		b.losses = []verdict.Loss{{Cause: verdict.Recovery, Since: since, Until: b.now}}
 		dir := b.prove(deals, event.Period{})
 		if text := dir[proof.FileReport].Data; bytes.Count(text, []byte("NOT COVERED")) != 1 {
 			t.Errorf("want one line about the loss:\n%s", text)
 		}
-		_, hasCover := dir["index.html"]
-		if v := b.verify(dir).Verdict(); hasCover != wantsCover || len(v.Gaps) != 1 || !v.Has(verdict.Recovery) {
-			t.Errorf("cover: %t, want %t; gaps: %v", hasCover, wantsCover, v.Gaps)
+		if v := b.verify(dir).Verdict(); len(v.Gaps) != 1 || !v.Has(verdict.Recovery) {
+			t.Errorf("gaps: %v", v.Gaps)
 		}
 	}
 }

@@ -49,14 +49,14 @@ type EarlierOwner struct {
 	Address event.Principal `json:"address,omitempty"` // that selects this person; not in a selection
 }
 
-// Any reports whether a field is set, so that verifiers of version 0.3 cannot check the case.
-func (c *Custodians) Any() bool {
+// hasCustodians reports whether a field is set.
+func (c *Custodians) hasCustodians() bool {
 	lists := len(c.Conversations) + len(c.Groups) + len(c.EarlierOwners) + len(c.Authors)
-	return c.WithConversations || lists > 0 || c.HasReceived()
+	return c.WithConversations || lists > 0 || c.hasReceived()
 }
 
-// HasReceived reports whether a field is set that verifiers of version 0.4 do not know.
-func (c *Custodians) HasReceived() bool {
+// hasReceived reports whether a field is set that needs FormatCase4.
+func (c *Custodians) hasReceived() bool {
 	return c.WithRooms || len(c.Received)+len(c.ImportedConversations) > 0
 }
 

@@ -5,82 +5,56 @@ import (
 	"parley/compliance/proof/internal/page"
 )
 
-// needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
-func (p *Proof) needsVerifier05() bool {
-	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 || p.Case.HasReceived() || len(p.Case.Restored) > 0 {
+// newestFormat returns the newest of three formats that a finished case can have. Verifiers refuse the formats of 0.6
+// and 0.7 unless the case has one of their additions.
+func (p *Proof) newestFormat(of05, of06, of07 string) string {
+	switch {
+	case p.Case.hasAdditionsOf07():
+		return of07
+	case p.hasAdditionsOf06():
+		return of06
+	}
+	return of05
+}
+
+// hasAdditionsOf05 reports whether a case has something that the formats before FormatCase4 lack.
+func (p *Proof) hasAdditionsOf05() bool {
+	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 || p.Case.hasReceived() || len(p.Case.Restored) > 0 {
 		return true
 	}
 	if settings := p.settings(); contents.NamesRecipients(&settings) {
 		return true
 	}
-	return p.Case.Page == PageFormat3 || p.Case.Page == PageFormat4 || len(p.Case.Hidden) > 0
+	return p.Case.Page == page.Format3 || p.Case.Page == page.Format4 || len(p.Case.Hidden) > 0
 }
 
-// RaiseCaseFormat gives the finished proof of a case the earliest format that has all its fields, so that as many
-// verifiers as possible can check it.
-func (p *Proof) RaiseCaseFormat() {
-	switch selection := p.IsSelection(); {
-	case p.needsVerifier05() && selection:
-		p.Format = FormatSelection3
-	case p.needsVerifier05():
-		p.Format = FormatCase4
-	case p.Case.Any() && selection:
-		p.Format = FormatSelectionWithCustodians
-	case p.Case.Any():
-		p.Format = FormatCaseWithCustodians
-	}
-}
+// hasAdditionsOf06 reports whether a case has something that FormatCase5 adds or changes.
+func (p *Proof) hasAdditionsOf06() bool { return p.Adapter == contents.RSMF || p.Case.WithoutMatches }
 
-// UseFormat06 gives the finished proof of a case the format that can have WithoutMatches, and whose RSMF files have
-// joins and leaves. A selection needs FileIndex.
-func (p *Proof) UseFormat06() {
-	if p.IsSelection() {
-		p.Format = FormatSelection5
-	} else {
-		p.Format = FormatCase5
-	}
-}
-
-// needsVerifier07 reports whether a case has a field that verifiers of version 0.6 do not know.
-func (c *Case) needsVerifier07() bool {
+// hasAdditionsOf07 reports whether a case has something that only formatCase6 and formatSelection6 have.
+func (c *Case) hasAdditionsOf07() bool {
 	hasLists := len(c.OmittedKinds)+len(c.SealedPurges)+len(c.Mentioned)+len(c.Guests) > 0
 	return hasLists || c.Culling != nil || c.Page == page.Format5
 }
 
-// UseFormat07IfNeeded gives the finished proof of a case the formats of version 0.7, if it has one of their fields.
-// A selection needs FileIndex.
-func (p *Proof) UseFormat07IfNeeded() {
-	if !p.Case.needsVerifier07() {
-		return
-	}
-	if p.IsSelection() {
-		p.Format = formatSelection6
-	} else {
-		p.Format = formatCase6
-	}
-	if p.Case.Page != "" {
-		p.Case.Page = page.Format5
-	}
-}
-
-// HasFormat07 reports whether the proof needs a verifier of version 0.7.
-func (p *Proof) HasFormat07() bool { return p.Format == formatCase6 || p.Format == formatSelection6 }
+// hasFormat07 reports whether a case has the format of version 0.7.
+func (p *Proof) hasFormat07() bool { return p.Format == formatCase6 || p.Format == formatSelection6 }
 
 // hasFormat06 reports whether a case has the format of version 0.6 or a later one.
 func (p *Proof) hasFormat06() bool {
-	return p.Format == FormatCase5 || p.Format == FormatSelection5 || p.HasFormat07()
+	return p.Format == FormatCase5 || p.Format == FormatSelection5 || p.hasFormat07()
 }
 
-// HasVerdictCover reports whether the case has a page whose cover prints the verdict.
-func (c *Case) HasVerdictCover() bool { return page.PrintsVerdict(c.Page) }
+// hasVerdictCover reports whether the case has a page whose cover prints the verdict.
+func (c *Case) hasVerdictCover() bool { return page.PrintsVerdict(c.Page) }
 
 // fitsCaseFormat reports whether the format of a case has all its fields.
 func (p *Proof) fitsCaseFormat() bool {
-	if p.HasFormat07() || p.Case.needsVerifier07() {
-		return p.HasFormat07() && p.Case.needsVerifier07() && (p.Case.Page == "" || p.Case.Page == page.Format5)
+	if p.hasFormat07() || p.Case.hasAdditionsOf07() {
+		return p.hasFormat07() && p.Case.hasAdditionsOf07() && (p.Case.Page == "" || p.Case.Page == page.Format5)
 	}
 	if p.hasFormat06() {
-		return p.Adapter == contents.RSMF || p.Case.WithoutMatches
+		return p.hasAdditionsOf06()
 	}
 	if p.Case.WithoutMatches {
 		return false
@@ -89,7 +63,7 @@ func (p *Proof) fitsCaseFormat() bool {
 		return true
 	}
 	withCustodians := p.Format == FormatCaseWithCustodians || p.Format == FormatSelectionWithCustodians
-	return !p.needsVerifier05() && p.Case.Any() == withCustodians
+	return !p.hasAdditionsOf05() && p.Case.hasCustodians() == withCustodians
 }
 
 func isSelectionFormat(format string) bool {

@@ -191,7 +191,7 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	for _, owner := range c.EarlierOwners {
 		l.list(verdict.LeftOut, "An earlier owner of "+plain.Quote(owner.Had)+" is not included.")
 	}
-	mayBeEarlierForm := !c.HasVerdictCover() || r.trial || len(r.losses) > 0 // these get the newest cover unasked
+	mayBeEarlierForm := !c.hasVerdictCover() || r.trial || len(r.losses) > 0 // 0.6 and 0.7 gave these that cover
 	if mayBeEarlierForm && !c.WithRooms && len(c.ImportedConversations) == 0 {
 		l.listCount(verdict.LeftOut, said.UnlistedImports,
 			"Imported rooms that may be direct conversations, where messages to these people may be missing")

@@ -21,19 +21,13 @@ const FileIndex = "index"
 
 // WriteIndexedTree writes the file tree of a selection with FileIndex. disclosed has all events of which the reader
 // gets the stored bytes, ascending. The last one has committed the index, and always gets its path to the signed root.
-// paths has that event, and the others that get a path unless it would confirm a guess. The rest is as for WriteTree.
+// paths has that event, and the others that get a path unless it would confirm a guess. All events from
+// the offset salted on have a salt.
 func WriteIndexedTree(ctx context.Context, w io.Writer, src Source, disclosed, paths []event.Offset,
 	salted event.Offset, size int64,
 ) error {
 	t := treeWriter{disclosed: disclosed, paths: paths, always: disclosed[len(disclosed)-1], salted: salted}
-	_, err := t.write(ctx, w, src, size)
-	return err
-}
-
-// UseIndex turns proof.json of a selection into that of one with FileIndex.
-func (p *Proof) UseIndex(src Source) error {
-	p.Format = FormatSelection4
-	return p.noteClock(src)
+	return t.write(ctx, w, src, size)
 }
 
 // indexCheck follows the events of a selection with FileIndex.

@@ -38,7 +38,7 @@ func (v *verifier) findLosses() {
 	r := v.report
 	if v.vouched != nil {
 		r.losses, r.lossesUnstated = v.vouched.Losses, v.vouched.Losses == nil
-	} else if c := r.Case; c != nil && !c.HasVerdictCover() { // release 0.5 gave no record from after the entries
+	} else if c := r.Case; c != nil && !c.hasVerdictCover() { // release 0.5 gave no record from after the entries
 		r.lossesUnstated = !v.listsLosses && c.Until != 0 && int64(v.proof.End) < v.proof.Size
 	}
 	for i := range v.before {

@@ -24,17 +24,11 @@ import (
 // A case with a page has the directory of its proof in PageDir. Beside it are the page, and the shared files under their names.
 // Both follow from the proven events alone, so the verifier draws the page again and compares the bytes.
 const (
-	PageFormat = page.Format // a value of Case.Page, which verifiers of version 0.3 know too
-	// PageFormat2 also shows Custodians, and the names of rooms that were renamed or removed after their last entry.
-	PageFormat2 = page.Format2
-	// PageFormat3 also shows the additions of FormatCase4.
-	PageFormat3 = page.Format3
-	// PageFormat4 prints the verdict on its cover.
-	PageFormat4 = page.Format4
-	PageDir     = "proof"
+	PageFormat = page.Format5 // the Case.Page of new cases
+	PageDir    = "proof"
 )
 
-var pageFormats = []string{PageFormat, PageFormat2, PageFormat3, PageFormat4, page.Format5}
+var pageFormats = []string{page.Format, page.Format2, page.Format3, page.Format4, page.Format5}
 
 // WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
 // files are among them, so SharedDir does not belong into PageDir.
@@ -82,7 +76,7 @@ type paging struct {
 
 // newPaging returns the page of a case, in the format that the case names.
 func newPaging(about *Case, scene *contents.Scene) *paging {
-	if about.Page != PageFormat {
+	if about.Page != page.Format {
 		book := page.NewWithAuthors(about.Page, about.Authors)
 		book.Restored, book.Hidden = about.Restored, about.Hidden
 		book.Mentioned = mentioned.NamesOf(about.Mentioned)
@@ -181,7 +175,7 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
 	facts.FilesLacking -= about.FilesElsewhere
 	facts.Verdict, facts.Needs06 = r.coverVerdict(), p.needs06
-	facts.Needs07 = r.needs07()
+	facts.Needs07 = bool(r.needs07)
 	facts.Culled = page.Culled{Plan: about.Culling, ListedMessages: said.Listed,
 		WithheldMessages: said.WithheldMessages}
 	return p.End(&facts)

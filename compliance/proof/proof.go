@@ -46,6 +46,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof/contents"
+	"parley/compliance/proof/internal/page"
 	"parley/compliance/proof/internal/review"
 	"parley/internal/export/culling"
 	"parley/internal/export/guestlist"
@@ -65,8 +66,9 @@ const (
 	FileTexts      = "texts"
 )
 
-// The format names in proof.json. A proof of the first format has neither context nor texts, so it shows that the files are
-// those that were delivered, and not what they say.
+// The format names in proof.json. This version writes FormatSalted and FormatRecipients for feeds, and the numbers from
+// 4 on for cases and selections. A proof of the first format has neither context nor texts, so it shows that the files
+// are those that were delivered, and not what they say.
 const (
 	FormatFiles = "parley-proof/1"
 	Format      = "parley-proof/2"
@@ -269,7 +271,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	isWholeWall := isWall && p.Format != formatShortWall
 	isSupervision := p.Format == review.Format
 	isReport := isWall || isSupervision
-	if isReport && p.Case != nil && p.Case.Page == PageFormat4 {
+	if isReport && p.Case != nil && p.Case.Page == page.Format4 {
 		p.cover, p.Case = p.Case.Page, nil
 	}
 	if (p.Format == FormatFiles || isReport) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" ||
@@ -326,14 +328,9 @@ var ErrNotDelivered = errors.New("not all of these events are delivered yet")
 // ErrSince says that the log, or the checkpoint to use, is shorter than an earlier checkpoint.
 var ErrSince = errors.New("the log was put back to an older state, or the checkpoint to use is older than the earlier one")
 
-// AddContents extends a proof to the contents of the files. The directory of such a proof also has the files context and
-// texts. adapter is the adapter of a feed in the configuration of the nodes, and empty for a feed whose settings are in the
-// log.
-func (p *Proof) AddContents(src Source, adapter string) error {
-	p.Adapter, p.Chain = adapter, new(tlog.Hash)
-	if p.Case == nil {
-		p.Format = Format
-	}
+// addChain adds the value of the log's hash chain before the first event.
+func (p *Proof) addChain(src Source) error {
+	p.Chain = new(tlog.Hash)
 	if p.First == 1 {
 		return nil
 	}
@@ -352,7 +349,8 @@ func (p *Proof) AddContents(src Source, adapter string) error {
 // for the first event. to may be 0 for receipt, the last event that the feed has delivered. The range is extended to
 // whole files. since is the size of an earlier checkpoint that the proof must continue, or 0.
 //
-// Prove reads the events from the first one of the range to its last receipt, and keeps none in memory.
+// The caller sets Adapter for a feed in the configuration of the nodes, and FormatRecipients if the proof has that
+// file. Prove reads the events from the first one of the range to its last receipt, and keeps none in memory.
 func Prove(ctx context.Context, src Source, feed string, from, to, receipt event.Offset, size, since int64) (*Proof, error) {
 	all := to == 0 // then a receipt after the checkpoint does not count
 	switch {
@@ -363,7 +361,7 @@ func Prove(ctx context.Context, src Source, feed string, from, to, receipt event
 	case all:
 		to = receipt
 	}
-	p := &Proof{Format: FormatFiles, Feed: feed, Size: size}
+	p := &Proof{Format: FormatSalted, Feed: feed, Size: size}
 	for e, err := range events(ctx, src, max(from, 1), event.Offset(size)) {
 		if err != nil {
 			return nil, err
@@ -382,17 +380,22 @@ func Prove(ctx context.Context, src Source, feed string, from, to, receipt event
 	if p.First == 0 || !all && p.Last < to {
 		return nil, fmt.Errorf("%w under the checkpoint: it has the first %d events, but feed %s delivered event %d later; use a newer checkpoint", ErrNotDelivered, size, feed, to)
 	}
-	return p, p.place(ctx, src, since)
-}
-
-// ProveCase returns the proof for a case with the events first..last and all their parts, under a checkpoint of a size. since is
-// as in Prove.
-func ProveCase(ctx context.Context, src Source, c *Case, adapter string, first, last event.Offset, size, since int64) (*Proof, error) {
-	p := &Proof{Format: FormatCase, Feed: CaseName, First: first, Last: last, End: min(last+1, event.Offset(size)), Size: size, Case: c}
 	if err := p.place(ctx, src, since); err != nil {
 		return nil, err
 	}
-	return p, p.AddContents(src, adapter)
+	return p, p.addChain(src)
+}
+
+// ProveCase returns the proof for a finished case with the events first..last, under a checkpoint of a size. since is
+// as in Prove.
+func ProveCase(ctx context.Context, src Source, c *Case, adapter string, first, last event.Offset, size, since int64) (*Proof, error) {
+	p := &Proof{Feed: CaseName, First: first, Last: last, End: min(last+1, event.Offset(size)), Size: size,
+		Adapter: adapter, Case: c}
+	p.Format = p.newestFormat(FormatCase4, FormatCase5, formatCase6)
+	if err := p.place(ctx, src, since); err != nil {
+		return nil, err
+	}
+	return p, p.addChain(src)
 }
 
 // place adds the hashes that show where the events are in the signed tree, and what is known of their times.

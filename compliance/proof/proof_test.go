@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"io/fs"
 	"math/rand/v2"
@@ -149,7 +150,8 @@ func (w *world) checkpoint(size int64) []byte {
 	return b
 }
 
-// prove returns the directory of a proof for the files with from..to.
+// prove returns the directory of a proof for the files with from..to. It has the first format, because these files do
+// not say what the events say.
 func (w *world) prove(from, to, receipt event.Offset, since int64) fstest.MapFS {
 	w.t.Helper()
 	size := int64(len(w.events))
@@ -157,6 +159,7 @@ func (w *world) prove(from, to, receipt event.Offset, since int64) fstest.MapFS 
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	p.Format, p.Chain = proof.FormatFiles, nil
 	js, err := p.Encode()
 	if err != nil {
 		w.t.Fatal(err)
@@ -168,11 +171,11 @@ func (w *world) prove(from, to, receipt event.Offset, since int64) fstest.MapFS 
 		}
 	}
 	dir := fstest.MapFS{proof.FileProof: {Data: js}, proof.FileEntries: {Data: entries.Bytes()}, proof.FileCheckpoint: {Data: w.checkpoint(size)}}
-	names, err := proof.Files(dir)
+	listing, err := proof.List(dir)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	for _, n := range names {
+	for _, n := range listing.Files {
 		dir[n] = w.files[n]
 	}
 	return dir
@@ -614,15 +617,15 @@ func TestPage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hash := proof.NewContextHash()
-	hash.Write(make([]byte, 4))
-	line, err := proof.SignCase(nil, examples[1][1], hash, by)
+	ofContext := proof.NewContextHash()
+	ofContext.Write(make([]byte, 4))
+	line, err := proof.SignFiles(nil, examples[1][1], map[string]hash.Hash{proof.FileContext: ofContext}, by)
 	if err != nil {
 		t.Fatal(err)
 	}
 	sum := sha256.Sum256(examples[1][1])
 	signed := fmt.Sprintf("public key    %s\n\nsigned lines  parley-case/1\n              %s\n              %s\n\nsignature     %s", public,
-		base64.StdEncoding.EncodeToString(sum[:]), base64.StdEncoding.EncodeToString(hash.Sum(nil)), line)
+		base64.StdEncoding.EncodeToString(sum[:]), base64.StdEncoding.EncodeToString(ofContext.Sum(nil)), line)
 	if !strings.Contains(string(page), "\n```\n"+signed+"```\n") {
 		t.Errorf("the page does not have this signature of its example:\n%s", signed)
 	}

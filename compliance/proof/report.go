@@ -70,7 +70,7 @@ type Report struct {
 
 	vouchesForErasures bool // a selection says who erased its messages
 
-	kindsNewIn07 newKinds
+	needs07 needs07
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

@@ -41,7 +41,6 @@ type Said struct {
 	UnreadWhy string
 	Unsigned  bool // only proof.json says which adapter wrote the files
 	Signed    bool // the pool has signed the case as a whole
-	Chain     bool // always false: the signature of a case covers the values of the log's hash chain
 	Shared    Shared
 	Addressed Addressed
 
@@ -390,7 +389,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 			c.newer, c.needsNewer = e, true
 			return errFound
 		}
-		c.report.kindsNewIn07.note(e)
+		c.report.needs07.note(e)
 		if err := c.address(e); err != nil {
 			return c.stop(FileRecipients, "%v", err)
 		}

@@ -139,10 +139,10 @@ func WriteSelected(w io.Writer, o event.Offset, at event.Time, stored []byte, wi
 // split returns the number of leaves of the left subtree (RFC 6962 section 2.1).
 func split(leaves int64) int64 { return 1 << (bits.Len64(uint64(leaves-1)) - 1) }
 
-// WriteTree writes the file tree for selected events, ascending, under a checkpoint of a size. All events from the offset salted on
-// have a salt. It returns the number of selected events that only the signature of the case vouches for.
-func WriteTree(ctx context.Context, w io.Writer, src Source, selected []event.Offset, salted event.Offset, size int64) (vouched int, err error) {
-	return treeWriter{disclosed: selected, paths: selected, salted: salted}.write(ctx, w, src, size)
+// WriteTree writes the file tree of a report, in which each of some events, ascending, has its path to the root of a
+// checkpoint of a size.
+func WriteTree(ctx context.Context, w io.Writer, src Source, events []event.Offset, size int64) error {
+	return treeWriter{disclosed: events, paths: events, salted: 1}.write(ctx, w, src, size)
 }
 
 // treeWriter says which subtrees the file tree has. The offsets ascend.
@@ -160,11 +160,10 @@ func within(events []event.Offset, lo, hi int64) int64 {
 	return int64(to - from)
 }
 
-// write writes the file, and returns the number of events in paths that have not got one.
-func (t treeWriter) write(ctx context.Context, w io.Writer, src Source, size int64) (vouched int, err error) {
+func (t treeWriter) write(ctx context.Context, w io.Writer, src Source, size int64) error {
 	tree, err := src.Tree(ctx, size)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	firstSalted := int64(t.salted) - 1
 	safe := func(lo, hi int64) bool {
@@ -186,7 +185,6 @@ func (t treeWriter) write(ctx context.Context, w io.Writer, src Source, size int
 				return walk(middle, hi)
 			}
 		}
-		vouched += int(n)
 		h, err := rootWith(lo, hi, nil, nil, func(lo, hi int64) (tlog.Hash, error) {
 			level := bits.Len64(uint64(hi-lo)) - 1
 			h, err := tree.ReadHashes([]int64{tlog.StoredHashIndex(level, lo>>level)})
@@ -200,8 +198,7 @@ func (t treeWriter) write(ctx context.Context, w io.Writer, src Source, size int
 		}
 		return binary.Write(w, binary.BigEndian, subtree{event.Offset(lo + 1), event.Offset(hi), h})
 	}
-	err = walk(0, size)
-	return vouched, err
+	return walk(0, size)
 }
 
 // subtree is a record of the file tree.
@@ -210,9 +207,12 @@ type subtree struct {
 	Hash        tlog.Hash
 }
 
-// SelectionProof returns proof.json for a selection from the events first..last, under a checkpoint of a size.
-func SelectionProof(c *Case, adapter string, first, last event.Offset, size int64) *Proof {
-	return &Proof{Format: FormatSelection, Feed: CaseName, First: first, Last: last, End: last, Size: size, Adapter: adapter, Chain: new(tlog.Hash), Case: c}
+// ProveSelection returns proof.json for a finished selection from the events first..last, under a checkpoint of a size.
+func ProveSelection(src Source, c *Case, adapter string, first, last event.Offset, size int64) (*Proof, error) {
+	p := &Proof{Feed: CaseName, First: first, Last: last, End: last, Size: size, Adapter: adapter,
+		Chain: new(tlog.Hash), Case: c}
+	p.Format = p.newestFormat(FormatSelection4, FormatSelection5, formatSelection6)
+	return p, p.noteClock(src)
 }
 
 // vouchedFor reads the file context of a selection. If it returns false there is a finding or an error.

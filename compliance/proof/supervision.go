@@ -210,7 +210,7 @@ func (r *supervisionReplay) add(e *event.Head, hasPath bool) error {
 		return fmt.Errorf("does not agree with the file %s: %w", fileLabels, err)
 	}
 	err = r.review.Add(e, bytes.Clone(label))
-	r.verifier.report.kindsNewIn07.note(e)
+	r.verifier.report.needs07.note(e)
 	if e.Newer { // what this version cannot read may change the result
 		return newerEvent(e)
 	}

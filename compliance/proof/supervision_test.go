@@ -13,6 +13,7 @@ import (
 	"testing/fstest"
 
 	"parley/compliance/proof"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -451,7 +452,7 @@ func TestSupervisionWithErasures(t *testing.T) {
 }
 
 func TestSupervisionOfAPoolFromBeforeFormat03(t *testing.T) {
-	d := &desk{bank: bank{newPool(t, true)}}
+	d := &desk{bank: bank{newPool(t, oldlog.Format02)}}
 	d.must(olivia, &chat.CreateUser{User: ravi, Info: event.UserInfo{DisplayName: "Ravi", Enabled: true}})
 	d.must(olivia, &chat.CreateGroup{ID: research, Info: event.GroupInfo{Name: "Research"}, Members: list(ravi)})
 	d.start(0, 0)

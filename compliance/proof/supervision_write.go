@@ -10,6 +10,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof/internal/review"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -37,7 +38,7 @@ type SupervisionSource struct {
 	// LastRemoval returns the event that has removed the last message with a file, or 0. It may be nil.
 	LastRemoval func(event.FileID) (event.Offset, error)
 
-	Covering
+	Losses []verdict.Loss // all of the log
 }
 
 // WriteSupervision works out the report of a supervision as Verify will, and passes its files to out, one after the
@@ -83,7 +84,7 @@ type supervisionWriter struct {
 	vouched *review.Vouched
 	report  *review.Report
 
-	newKinds newKinds // of the events that the last check has followed
+	needs07 needs07 // of the events that the last check has followed
 }
 
 func (w *supervisionWriter) writeFile(name string, write func(io.Writer) error) error {
@@ -100,7 +101,7 @@ func (w *supervisionWriter) disclose(events ...event.Offset) {
 // follow returns a new check that has followed some events and the marker.
 func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error) {
 	check := w.proof.supervisionCheck()
-	w.newKinds = nil
+	w.needs07 = false
 	for _, o := range append(slices.Clip(events), w.Marker) {
 		if err := w.ctx.Err(); err != nil {
 			return nil, err
@@ -116,7 +117,7 @@ func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error)
 		if err := check.Add(&e, label); err != nil {
 			return nil, err
 		}
-		w.newKinds.note(&e)
+		w.needs07.note(&e)
 	}
 	return check, nil
 }
@@ -184,12 +185,10 @@ func (w *supervisionWriter) addVerdict() error {
 	if err != nil {
 		return err
 	}
-	result.kindsNewIn07 = w.newKinds
+	result.needs07 = w.needs07
 	result.setSupervision(w.report, w.Losses)
-	w.addCover(w.proof, result, w.report.Lost)
-	if w.proof.cover != "" {
-		result.coverSupervision(w.report)
-	}
+	w.proof.addCover(result)
+	result.coverSupervision(w.report)
 	return nil
 }
 
@@ -214,8 +213,7 @@ func (w *supervisionWriter) writeEntries(to io.Writer) error {
 }
 
 func (w *supervisionWriter) writeTree(to io.Writer) error {
-	_, err := WriteTree(w.ctx, to, w.Source, w.paths, 1, w.Size)
-	return err
+	return WriteTree(w.ctx, to, w.Source, w.paths, w.Size)
 }
 
 func (w *supervisionWriter) writeLabels(to io.Writer) error {

@@ -14,9 +14,7 @@ func TestSupervisionReportCountsViolations(t *testing.T) {
 	d, events := reviewedDesk(t)
 	check := func(violations string) {
 		t.Helper()
-		src := d.source()
-		src.Cover = true
-		dir, err := d.writeReport(src, allTime)
+		dir, err := d.writeReport(d.source(), allTime)
 		d.check(err)
 		r := d.verify(dir)
 		if len(r.Findings) > 0 {

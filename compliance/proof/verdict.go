@@ -21,14 +21,14 @@ func (r *Report) Verdict() verdict.Verdict {
 		return r.rejection()
 	}
 	v := r.verdict07()
-	if r.Case != nil && r.Case.Page == PageFormat4 && v.Summary != r.coverVerdict().Summary {
+	if r.Case != nil && r.Case.Page == page.Format4 && v.Summary != r.coverVerdict().Summary {
 		v.Details = append(v.Details, "The export's own cover page has the form of parley 0.6. It does not say who "+
 			"erased messages, or whether anything else is missing.")
 	}
 	for _, badOutcome := range r.Findings {
 		v.Findings = append(v.Findings, badOutcome.What)
 	}
-	if r.Case != nil && r.Case.Page != "" && !r.Case.HasVerdictCover() {
+	if r.Case != nil && r.Case.Page != "" && !r.Case.hasVerdictCover() {
 		for i := range v.Gaps {
 			if gap := &v.Gaps[i]; gap.IsLoss() {
 				gap.Text += " The export's own cover page is from an older version, which did not look for this."
@@ -78,7 +78,7 @@ func (r *Report) coverVerdict() verdict.Verdict {
 	return r.verdict06(r.gaps())
 }
 
-// verdict06 returns the verdict in the words of PageFormat4.
+// verdict06 returns the verdict in the words of page.Format4.
 func (r *Report) verdict06(gaps gapList) verdict.Verdict {
 	v := verdict.Verdict{Proof: r.kind(), Key: r.signer, Selection: r.coverage(), Gaps: gaps,
 		Vouched: r.vouchedFacts(), Details: r.details()}

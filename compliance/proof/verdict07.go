@@ -1,7 +1,7 @@
 package proof
 
 // This file has what version 0.7 adds to the verdict on an export. Covers of page.Format5 print these words, and those
-// of PageFormat4 do not.
+// of page.Format4 do not.
 
 import (
 	"fmt"

@@ -75,23 +75,8 @@ func (v *verifier) tooOld(where string, err error) {
 	v.find(where, "%v", err)
 }
 
-// newKinds are the kinds of a proof's events, ascending, for which verifiers before version 0.7 say that they are too
-// old, because the kind or one of its fields is new. Covers and the sender's warnings follow from them.
-type newKinds []string
+// needs07 says that a proof has an event whose kind or field is new in 0.7. Its cover then asks for that verifier.
+type needs07 bool
 
 // note notes an event that every verifier must know in full, with those of its parts that the proof has.
-func (k *newKinds) note(e *event.Head) {
-	if event.Since(e.Event) != event.Format07 {
-		return
-	}
-	if i, isNoted := slices.BinarySearch(*k, e.Kind().String()); !isNoted {
-		*k = slices.Insert(*k, i, e.Kind().String())
-	}
-}
-
-// KindsNewIn07 returns the kinds of the events for which verifiers before version 0.7 say that they are too old,
-// because the kind or one of its fields is new.
-func (r *Report) KindsNewIn07() []string { return r.kindsNewIn07 }
-
-// needs07 reports whether the events of the proof need a verifier of version 0.7.
-func (r *Report) needs07() bool { return len(r.kindsNewIn07) > 0 }
+func (n *needs07) note(e *event.Head) { *n = *n || event.Since(e.Event) == event.Format07 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof/internal/wall"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -56,12 +57,6 @@ func (p *Proof) wallCheck() *wall.Check {
 	return check
 }
 
-// Versions of the report of a wall.
-const (
-	WallVersion  = int(wall.Version2) // of release 0.4
-	WallVersion3 = int(wall.Version3) // the newest: it adds indirect access and refused attempts
-)
-
 // WallSource is what the proof of a wall is made from.
 type WallSource struct {
 	Source
@@ -73,38 +68,32 @@ type WallSource struct {
 	Key        note.Signer
 	Keys       *Keys // nil: the pool has its first key
 	Earlier    int64 // size of an earlier checkpoint that it must continue; 0: none
-	Version    int   // of the report, up to WallVersion3; 0 means 1, which release 0.3 can read
 
 	Corrections []event.Correction // of the clock, in the log
 
-	// Past, unless nil, makes the proof a short one. It then has version 3 of the report.
+	// Past, unless nil, makes the proof a short one.
 	Past WallPast
 
-	Covering
+	Losses []verdict.Loss // all of the log
 }
 
 // WriteWall checks a wall in a period as Verify will, and passes the files of the proof to out, one after the other and in
 // pieces. If the wall did not hold, they say so.
 func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period event.Period, out func(name string, piece []byte) error) error {
 	p := &Proof{Format: formatWall, Feed: wallFeed, First: 1, Size: src.Size, Wall: &Wall{ID: id, Since: period.Since, Until: period.Until}}
-	if src.Version < WallVersion {
-		p.Format = formatWall1
-	} else if src.Version == WallVersion {
-		p.Format = formatWall2
-	}
 	for _, c := range src.Corrections {
 		if int64(c.Offset) <= src.Size {
 			p.Corrections = append(p.Corrections, c)
 		}
 	}
-	check, kinds := p.wallCheck(), new(newKinds)
+	check, needs := p.wallCheck(), new(needs07)
 	if src.Past != nil {
 		var err error
-		if check, err = src.writePast(ctx, p, kinds, out); err != nil {
+		if check, err = src.writePast(ctx, p, needs, out); err != nil {
 			return err
 		}
 	}
-	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, kinds, w) })
+	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, needs, w) })
 	if err != nil {
 		return err
 	}
@@ -120,7 +109,7 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 	if err := p.place(ctx, src.Source, src.Earlier); err != nil {
 		return err
 	}
-	files, err := src.files(p, report, *kinds)
+	files, err := src.files(p, report, *needs)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if err == nil {
 			err = out(name, files[name])
@@ -130,10 +119,10 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 }
 
 // follow gives a check the events from p.First on that it needs, writes them as the file entries, and sets p.End.
-func (src *WallSource) follow(p *Proof, check *wall.Check, kinds *newKinds, entries io.Writer) error {
+func (src *WallSource) follow(p *Proof, check *wall.Check, needs *needs07, entries io.Writer) error {
 	for p.End = p.First - 1; !check.Over() && int64(p.End) < p.Size; {
 		p.End++
-		at, stored, err := src.add(check, kinds, p.End)
+		at, stored, err := src.add(check, needs, p.End)
 		if err != nil {
 			return err
 		}
@@ -144,8 +133,8 @@ func (src *WallSource) follow(p *Proof, check *wall.Check, kinds *newKinds, entr
 	return nil
 }
 
-// add gives a check one event, notes it in kinds, and returns it as the log has it.
-func (src *WallSource) add(check *wall.Check, kinds *newKinds, o event.Offset,
+// add gives a check one event, notes it in needs, and returns it as the log has it.
+func (src *WallSource) add(check *wall.Check, needs *needs07, o event.Offset,
 ) (at event.Time, stored []byte, err error) {
 	at, stored, label, err := src.Stored(o)
 	if err != nil {
@@ -158,7 +147,7 @@ func (src *WallSource) add(check *wall.Check, kinds *newKinds, o event.Offset,
 	if err != nil {
 		return 0, nil, fmt.Errorf("event %d: %w", o, err)
 	}
-	kinds.note(&e)
+	needs.note(&e)
 	return at, stored, nil
 }
 
@@ -172,7 +161,7 @@ func writeFile(ctx context.Context, out func(string, []byte) error, name string,
 }
 
 // files returns the files of a proof that follow from its report.
-func (src *WallSource) files(p *Proof, report *wall.Report, kinds newKinds) (files map[string][]byte, err error) {
+func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (files map[string][]byte, err error) {
 	var labels bytes.Buffer
 	for _, o := range report.Labels {
 		_, _, label, err := src.Stored(o)
@@ -190,14 +179,11 @@ func (src *WallSource) files(p *Proof, report *wall.Report, kinds newKinds) (fil
 	if err != nil {
 		return nil, err
 	}
-	result.kindsNewIn07 = kinds
+	result.needs07 = needs
 	result.setWall(p, report, src.Losses)
-	src.addCover(p, result, report.Gaps)
+	p.addCover(result)
 	result.correctWall(p, report)
-	files[FileReport] = report.Text
-	if p.cover != "" {
-		files[fileCover] = result.wallCover()
-	}
+	files[FileReport], files[fileCover] = report.Text, result.wallCover()
 	if files[FileProof], err = p.Encode(); err == nil && src.Keys != nil {
 		files[FileKeys], err = src.Keys.Encode()
 	}
@@ -300,7 +286,7 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 			}
 			bad = errors.Join(bad, check.Add(&e, label))
 		}
-		v.report.kindsNewIn07.note(&e)
+		v.report.needs07.note(&e)
 		if e.Newer && v.newer == nil {
 			v.newer = new(e)
 		}

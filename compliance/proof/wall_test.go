@@ -11,6 +11,7 @@ import (
 	"testing/fstest"
 
 	"parley/compliance/proof"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -241,11 +242,10 @@ func TestFirstFormOfAReportListsReadsInTheOrderOfTheHits(t *testing.T) {
 	names := map[event.RoomID]string{deal: "Deal", shared: "Shared"}
 	for _, rooms := range [][]event.RoomID{{deal, shared}, {shared, deal}} {
 		b := newBank(t)
-		b.version = 1
 		b.must(olivia, wallOfDeals(townHall))
 		hits := list(event.Hit{Room: rooms[0], MessageID: 1}, event.Hit{Room: rooms[1], MessageID: 1})
 		b.must(rita, &chat.RecordRead{What: "message.read", Shown: &hits})
-		report := b.verify(b.prove(deals, event.Period{})).WallReport
+		report := b.reportIn("parley-wall/1", deals).WallReport
 		lines := fmt.Sprintf(`across the wall, room %q.*\n.*across the wall, room %q`, names[rooms[0]], names[rooms[1]])
 		if !regexp.MustCompile(lines).MatchString(report) {
 			t.Errorf("want %s in:\n%s", lines, report)
@@ -253,9 +253,8 @@ func TestFirstFormOfAReportListsReadsInTheOrderOfTheHits(t *testing.T) {
 	}
 }
 
-func TestReportOfAWall(t *testing.T) {
+func TestFirstFormOfAReport(t *testing.T) {
 	b := newBank(t)
-	b.version = 1
 	b.quarter()
 	dir := b.prove(deals, event.Period{})
 	const want = `HELD: wall "Deals", from 2026-03-02 09:34:00 UTC to 2026-03-04 09:48:00 UTC
@@ -290,8 +289,11 @@ This is about rooms while the wall was in force. It does not show what was said 
 have passed on, or what people who changed sides remember.
 The proof has no messages. Of each event since the pool began, it tells who did what, when and in which room.
 `
-	if r := b.verify(dir); len(r.Findings) > 0 || r.WallReport != want {
-		t.Errorf("%v\n%s", r.Findings, r.WallReport)
+	if got := b.reportIn("parley-wall/1", deals).WallReport; got != want {
+		t.Errorf("the report is:\n%s", got)
+	}
+	if r := b.verify(dir); len(r.Findings) > 0 {
+		t.Error(r.Findings)
 	}
 	for name, f := range dir {
 		if found := regexp.MustCompile(`(SECRET|CANARY) \w+`).Find(f.Data); found != nil {
@@ -378,7 +380,7 @@ func TestReportNamesWhoCameAndLeft(t *testing.T) {
 
 // Events from before format 0.3 have topics, and the report says so. They have no messages either.
 func TestWallAfterAnUpgrade(t *testing.T) {
-	b := bank{newPool(t, true)}
+	b := bank{newPool(t, oldlog.Format02)}
 	b.must(olivia, &chat.CreateCategory{ID: guid[event.CategoryID](9), Info: event.CategoryInfo{Name: "Old", Allowed: list(event.Everyone), ChatHistory: true}})
 	b.must(olivia, &chat.CreateRoom{ID: guid[event.RoomID](9), Info: event.RoomInfo{Name: "Old room", Category: guid[event.CategoryID](9), Privacy: event.PrivacyOpen, Topic: "an old topic"}})
 	b.must(olivia, &chat.CreateUser{User: user("old"), Info: event.UserInfo{Enabled: true}})
@@ -387,8 +389,8 @@ func TestWallAfterAnUpgrade(t *testing.T) {
 		b.must(user("old"), c)
 	}
 	b.must(olivia, history(guid[event.RoomID](9), 5, ben))
-	b.must(olivia, &chat.RaiseFormat{Members: list[event.NodeID]("n1")})
-	old := len(b.log)
+	old := len(b.log) + 1 // the first rise of the format has no salt either
+	b.upgrade()
 	b.found()
 	b.quarter()
 	dir := b.prove(deals, event.Period{})
@@ -604,12 +606,11 @@ func TestWallWithALaterEvent(t *testing.T) {
 // An administrator on a side who only asks about people has read nothing.
 func TestQuestionsWithoutMessagesInTheReportOfAWall(t *testing.T) {
 	b := newBank(t)
-	b.version = 1
 	b.quarter()
 	for _, c := range []*chat.RecordRead{{What: "wall.read"}, {What: "wall.change", Shown: new([]event.Hit)}, {What: "log.read", OnlyRoom: deal, Shown: new([]event.Hit)}, {What: "log.read"}} {
 		b.must(rita, c)
 	}
-	r := b.verify(b.prove(deals, event.Period{}))
+	r := b.reportIn("parley-wall/1", deals)
 	if !strings.Contains(r.WallReport, "which a wall does not stop: 3\n") || !strings.Contains(r.WallReport, "(side A): log.read, at ") {
 		t.Errorf("%v\n%s", r.Findings, r.WallReport)
 	}

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"parley/compliance/proof"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/rules/effect"
+	"parley/internal/testutil/oldlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -135,8 +135,9 @@ func TestReportOmitsWhatGivesNoAccessToASide(t *testing.T) {
 	b.wantSection(event.Period{}, indirectTitle,
 		`admin:olivia (no side): set the password of nora, at T; afterwards the account used room "Deal"`)
 	b.wantReservation(event.Period{}, true)
-	b.version = proof.WallVersion
-	b.wantReservation(event.Period{}, false)
+	if r := b.reportIn("parley-wall/2", deals); r.WallIndirect > 0 || !r.WallOmitsIndirect {
+		t.Errorf("the report of release 0.4 lists indirect access:\n%s", r.WallReport)
+	}
 }
 
 func TestEarlierAccessLastsIntoThePeriod(t *testing.T) {
@@ -167,7 +168,7 @@ func TestEarlierAccessLastsIntoThePeriod(t *testing.T) {
 }
 
 func TestChangeOfAnAccountInAnOlderFormatIsPerhapsAPassword(t *testing.T) {
-	b := bank{newPool(t, true)}
+	b := bank{newPool(t, oldlog.Format02)}
 	b.commit(draft(olivia, "", &event.FormatRaised{Format: event.Format04}))
 	b.found()
 	b.must(olivia, wallOfDeals(townHall))

@@ -16,7 +16,7 @@ func TestShortProofListsLeaverWhoseSessionHasEnded(t *testing.T) {
 	giveToB := func(b bank) { b.must(olivia, b.room(vacant, nil, members(ben)...)) }
 	exempt := func(b bank) { b.must(olivia, wallOfDeals(townHall, vacant)) }
 	endExemption := func(b bank) { b.must(olivia, wallOfDeals(townHall)) }
-	restart := func(b bank) { b.must(olivia, &chat.StartNode{Version: "0.7.0"}) }
+	restart := func(b bank) { b.must(olivia, &chat.StartNode{Version: "test"}) }
 	lose := func(b bank) {
 		node, _ := b.state.Node("n1")
 		b.commit(draft("node:n1", "", &event.NodeLost{Incarnation: node.Incarnation}))

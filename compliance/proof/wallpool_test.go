@@ -1,6 +1,7 @@
 package proof_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"hash"
@@ -14,15 +15,18 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/projectionstest"
 )
 
 // pool makes a log with the real rules, or with a part of them switched off.
 type pool struct {
 	decoded []event.Envelope // the events of the log
 
-	covering proof.Covering // of its reports on walls
+	format string         // in which it is formed
+	losses []verdict.Loss // that its reports on walls know of
 
 	t      testing.TB
 	state  *chat.State
@@ -37,8 +41,6 @@ type pool struct {
 	chain  event.Chain
 	signer note.Signer
 	key    note.Verifier
-
-	version int // of the reports
 }
 
 type logged struct {
@@ -53,12 +55,12 @@ const (
 	hour   = event.Time(time.Hour)
 )
 
-func newPool(t testing.TB, before03 bool) *pool {
+func newPool(t testing.TB, format string) *pool {
 	p := &pool{t: t, state: chat.NewState(), free: chat.NewState(), now: event.Time(time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC).UnixNano()), salts: rand.NewChaCha8([32]byte{})}
-	p.version = proof.WallVersion3
+	p.format = format
 	p.signer, p.key = keys(t, "contoso.test", 1)
-	p.must(olivia, &chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test", Before03: before03})
-	p.must(olivia, &chat.StartNode{Version: "0.7.0"})
+	p.must(olivia, &chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
+	p.must(olivia, &chat.StartNode{Version: "test"})
 	return p
 }
 
@@ -76,8 +78,21 @@ func (p *pool) decide(s *chat.State, by event.Principal, c chat.Command) ([]even
 			o = chat.Origin{By: by, Node: "n1", Endpoint: "pc", Incarnation: n.Incarnation}
 		}
 	}
-	d, err := chat.Decide(s, chat.Request{Origin: o, Command: c}, chat.Env{At: p.now, NewID: func() string { p.ids++; return guid[string](1e6 + p.ids) }})
+	request := chat.Request{Origin: o, Command: c}
+	d, err := projectionstest.DecideIn(p.format, s, request, chat.Env{At: p.now, NewID: p.newID})
 	return d.Events, err
+}
+
+func (p *pool) newID() string {
+	p.ids++
+	return guid[string](1e6 + p.ids)
+}
+
+// upgrade brings a pool of 0.2 to the newest format.
+func (p *pool) upgrade() {
+	p.t.Helper()
+	p.must(olivia, &chat.RaiseFormat{Members: list[event.NodeID]("n1")})
+	p.commit(draft(olivia, "", &event.FormatRaised{Format: event.NewestFormat}))
 }
 
 // must lets a minute pass and commits a decision, as the changes leave it.
@@ -227,7 +242,7 @@ func (p *pool) corrections() (all []event.Correction) {
 func (p *pool) write(wall event.WallID, period event.Period, earlier int64) (fstest.MapFS, error) {
 	dir := fstest.MapFS{}
 	return dir, proof.WriteWall(context.Background(), &proof.WallSource{Source: p, Checkpoint: p.checkpoint(), Size: int64(len(p.log)), Key: p.signer, Earlier: earlier,
-		Version: p.version, Corrections: p.corrections(), Covering: p.covering,
+		Corrections: p.corrections(), Losses: p.losses,
 		Stored: func(o event.Offset) (event.Time, []byte, []byte, error) {
 			return p.log[o-1].at, p.log[o-1].stored, p.log[o-1].label, nil
 		}}, wall, period, func(name string, piece []byte) error {
@@ -251,6 +266,16 @@ func (p *pool) verify(dir fstest.MapFS) *proof.Report {
 	r, err := proof.Verify(dir, nil, p.key)
 	p.check(err)
 	return r
+}
+
+// reportIn returns the report that the verifier works out from the events if the proof has an earlier format.
+func (p *pool) reportIn(format string, wall event.WallID) *proof.Report {
+	p.t.Helper()
+	dir := p.prove(wall, event.Period{})
+	statement := dir[proof.FileProof]
+	statement.Data = bytes.Replace(statement.Data, []byte("parley-wall/4"), []byte(format), 1)
+	p.resign(dir)
+	return p.verify(dir)
 }
 
 // resign signs a proof again after a change, as a pool would that lies.
@@ -289,7 +314,7 @@ func members(who ...event.Principal) (all []event.Access) {
 
 // newBank returns the pool before its wall. Everybody has a session in their rooms.
 func newBank(t testing.TB) bank {
-	b := bank{newPool(t, false)}
+	b := bank{newPool(t, event.NewestFormat)}
 	b.found()
 	return b
 }

@@ -110,7 +110,7 @@ func (c *chance) ofRooms() chat.Command {
 	return pick[chat.Command](c, &chat.CreateRoom{ID: id, Info: c.roomInfo(), Access: some(c, 2, c.access)}, &chat.CreateRoom{ID: id, Info: c.roomInfo()},
 		&chat.ChangeRoom{ID: id, Info: c.roomInfo()}, c.room(id, nil, c.access()), c.room(id, nil, c.access()), c.room(id, nil, c.access(), c.access()),
 		pick[chat.Command](c, &chat.RemoveRoom{ID: id}, &chat.RemoveRoom{ID: id},
-			&chat.StartNode{Version: "0.7.0"}, old, old), old)
+			&chat.StartNode{Version: "test"}, old, old), old)
 }
 
 func (c *chance) ofWalls() (event.Principal, chat.Command) {
@@ -184,7 +184,7 @@ func TestRealRulesHold(t *testing.T) {
 	kinds, planted := map[event.Kind]int{}, 0
 	logs := suite.Size(4, *wallSeeds)
 	for seed := range uint64(logs) {
-		c := &chance{pool: newPool(t, false), Rand: rand.New(rand.NewPCG(seed, 0))}
+		c := &chance{pool: newPool(t, event.NewestFormat), Rand: rand.New(rand.NewPCG(seed, 0))}
 		c.free = nil
 		start := c.now
 		for range 2500 {
@@ -272,7 +272,7 @@ func (c *chance) trespass() (all int) {
 func BenchmarkWall(b *testing.B) {
 	const units = 10
 	accounts, rooms, events := suite.Size(1500, 150_000), suite.Size(330, 33_000), suite.Size(5000, 500_000)
-	p := newPool(b, false)
+	p := newPool(b, event.NewestFormat)
 	p.free = nil
 	person := func(room, i int) event.Principal { return user(fmt.Sprint("u", (room+i*units*997)%accounts)) } // all of one unit
 	p.must(olivia, &chat.CreateCategory{ID: general, Info: event.CategoryInfo{Name: "General", Allowed: list(event.Everyone), ChatHistory: true}})

@@ -43,7 +43,7 @@ type WallPast interface {
 
 // writePast makes a proof a short one, and writes the files about the time before its entries. It returns a check that
 // has followed that time.
-func (src *WallSource) writePast(ctx context.Context, p *Proof, kinds *newKinds, out func(string, []byte) error,
+func (src *WallSource) writePast(ctx context.Context, p *Proof, needs *needs07, out func(string, []byte) error,
 ) (*wall.Check, error) {
 	first, commit := src.Past.Ends()
 	p.Format, p.First = formatShortWall, first
@@ -64,7 +64,7 @@ func (src *WallSource) writePast(ctx context.Context, p *Proof, kinds *newKinds,
 	err = writeFile(ctx, out, fileEarlier, func(w io.Writer) error {
 		for _, o := range earlier {
 			unsalted := check.Unsalted
-			at, stored, err := src.add(check, kinds, o)
+			at, stored, err := src.add(check, needs, o)
 			if err != nil {
 				return err
 			}
@@ -85,8 +85,7 @@ func (src *WallSource) writePast(ctx context.Context, p *Proof, kinds *newKinds,
 		return nil, err
 	}
 	return check, writeFile(ctx, out, FileTree, func(w io.Writer) error {
-		_, err := WriteTree(ctx, w, src.Source, append(paths, commit), 1, p.Size)
-		return err
+		return WriteTree(ctx, w, src.Source, append(paths, commit), p.Size)
 	})
 }
 
@@ -95,12 +94,12 @@ func (src *WallSource) earlierActs(ctx context.Context, p *Proof, earlier []even
 	trial := p.wallCheck()
 	trial.Shorten(p.First, nil)
 	for _, o := range earlier {
-		if _, _, err := src.add(trial, new(newKinds), o); err != nil || ctx.Err() != nil {
+		if _, _, err := src.add(trial, new(needs07), o); err != nil || ctx.Err() != nil {
 			return nil, cmp.Or(err, ctx.Err())
 		}
 	}
 	nowhere := pieceWriter(func([]byte) error { return ctx.Err() })
-	if err := src.follow(p, trial, new(newKinds), nowhere); err != nil {
+	if err := src.follow(p, trial, new(needs07), nowhere); err != nil {
 		return nil, err
 	}
 	if _, err := trial.End(); err != nil {

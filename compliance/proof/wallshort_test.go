@@ -19,6 +19,7 @@ import (
 
 	"parley/compliance/proof"
 	"parley/internal/past/logreplay"
+	"parley/internal/testutil/oldlog"
 	"parley/internal/testutil/suite"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/eventindex"
@@ -198,7 +199,7 @@ func TestShortProofSaysWhatTheWholeOneSays(t *testing.T) {
 	var reports []string
 	for seed := range uint64(*wallSeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			c := &chance{pool: newPool(t, false), Rand: rand.New(rand.NewPCG(seed, 1))}
+			c := &chance{pool: newPool(t, event.NewestFormat), Rand: rand.New(rand.NewPCG(seed, 1))}
 			c.free = nil
 			const stepsBeforeTrespasses = 1800
 			start, lastSince := c.now, c.now
@@ -450,10 +451,11 @@ func numbered(file []byte) (records [][]byte) {
 
 // agedBank returns a pool with a past of all kinds, and a period in which Nora leaves a session.
 func agedBank(t *testing.T, before03 bool) (*indexedPool, event.Period) {
-	b := bank{newPool(t, before03)}
+	b := bank{newPool(t, event.NewestFormat)}
 	if before03 {
+		b = bank{newPool(t, oldlog.Format02)}
 		b.must(olivia, &chat.CreateUser{User: user("old"), Info: event.UserInfo{Enabled: true}})
-		b.must(olivia, &chat.RaiseFormat{Members: list[event.NodeID]("n1")})
+		b.upgrade()
 	}
 	b.found()
 	b.quarter()
@@ -517,7 +519,7 @@ func TestShortProofNeedsPathsOfUnsaltedEvents(t *testing.T) {
 	x, period := agedBank(t, true)
 	var tree bytes.Buffer
 	size := int64(len(x.log))
-	_, err := proof.WriteTree(t.Context(), &tree, x, list(event.Offset(size)), 1, size)
+	err := proof.WriteTree(t.Context(), &tree, x, list(event.Offset(size)), size)
 	x.check(err)
 	x.mustFind("a tree without these paths", x.changed(x.short(period), proof.FileTree, tree.Bytes()))
 }

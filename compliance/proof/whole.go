@@ -25,15 +25,11 @@ import (
 // signsCase is the end of the name in the line.
 const signsCase = "/case"
 
-// NewContextHash returns the hash that SignCase needs, to write the file context to.
+// NewContextHash returns the hash that SignFiles needs of each file.
 func NewContextHash() hash.Hash { return sha256.New() }
 
-// SignCase adds the signature of a case to its signed checkpoint.
-func SignCase(checkpoint, proof []byte, context hash.Hash, by note.Signer) ([]byte, error) {
-	return SignFiles(checkpoint, proof, map[string]hash.Hash{FileContext: context}, by)
-}
-
-// SignFiles is SignCase for any format of a case. files has the hashes of its files, from NewContextHash.
+// SignFiles adds the signature of a case or a report to its signed checkpoint. files has the hashes of its files, from
+// NewContextHash.
 func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Signer) ([]byte, error) {
 	return addSignature(checkpoint, signsCase, caseText(proof, files), by)
 }

@@ -17,7 +17,7 @@ const exampleDay = event.Time(24 * 60 * 60 * 1e9)
 
 // exportWithEveryCount has all sentences of an export that do not exclude each other.
 func exportWithEveryCount() *Report {
-	c := &Case{Page: PageFormat4, Since: exampleDay, People: []event.Principal{"ann"}, Later: &CaseLater{Messages: 2},
+	c := &Case{Page: page.Format4, Since: exampleDay, People: []event.Principal{"ann"}, Later: &CaseLater{Messages: 2},
 		Newer: &CaseLater{Messages: 3}, Withheld: []WithheldRoom{{Room: "desk", Messages: 4}},
 		Restored: map[event.RoomID][]event.Offset{"desk": nil}, Hidden: []event.Offset{1}}
 	c.Groups, c.EarlierOwners = withOneMore(c.Groups), withOneMore(c.EarlierOwners)

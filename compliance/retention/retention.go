@@ -56,13 +56,8 @@ type Plan struct {
 	Links map[event.FileID]uint64
 }
 
-// Look plans the purges of a room for messages up to a time. receipts is the offset up to which all feeds have
-// delivered: later messages are not purged yet.
-func Look(ctx context.Context, s *chat.State, room chat.Room, until event.Time, receipts event.Offset, read History) (Plan, error) {
-	return LookAt(ctx, s, room, s.At(), until, receipts, read)
-}
-
-// LookAt is Look at a time, which decides what a shortest retention still keeps.
+// LookAt plans the purges of a room for messages up to a time. now decides what a shortest retention still keeps.
+// receipts is the offset up to which all feeds have delivered: later messages are not purged yet.
 func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time, receipts event.Offset, read History) (Plan, error) {
 	p := Plan{Until: until}
 	keeps := s.KeepsAt(room.ID, now)

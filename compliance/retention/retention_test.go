@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/compliance/retention"
+	"parley/internal/base/jobs"
 	"parley/log/eraser"
 	"parley/log/event"
 	"parley/projections"
@@ -142,7 +143,8 @@ func (w *world) purge() (due, held, waiting int) {
 		if days == 0 {
 			continue
 		}
-		p, err := retention.Look(w.t.Context(), w.State(), room, retention.Over(w.now(), days), w.slowest(), w.read)
+		p, err := retention.LookAt(w.t.Context(), w.State(), room, w.State().At(), retention.Over(w.now(), days),
+			w.slowest(), w.read)
 		if err != nil {
 			w.t.Fatal(err)
 		}
@@ -436,7 +438,7 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 		}
 		return w.read(ctx, room, first, last)
 	}
-	retention.Run(ctx, retention.Config{Pool: w, History: read, Slowest: w.slowest, Now: w.now,
+	job := retention.Job(retention.Config{Pool: w, History: read, Slowest: w.slowest, Now: w.now,
 		Every: time.Millisecond,
 		ResolveHolds: func(context.Context, event.Time) error {
 			passes++
@@ -458,6 +460,7 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 			}
 			return math.MaxInt64, nil
 		}})
+	(&jobs.Runner{Leads: w.IsLeader}).Run(ctx, job)
 	for room, want := range map[event.RoomID]int{underReview: 1, unknown: 2, free: 0, reviewedLater: 0} {
 		if left, err := w.read(t.Context(), room, 1, math.MaxInt64); err != nil || len(left) != want {
 			t.Errorf("room %s has %d messages, want %d: %v", room, len(left), want, err)

@@ -27,7 +27,7 @@ type Pool interface {
 	IsLeader() bool
 }
 
-// Config of Run.
+// Config of Job.
 type Config struct {
 	Pool    Pool
 	History History
@@ -47,13 +47,7 @@ type Config struct {
 	Reviewed Reviewed
 }
 
-// Run purges expired messages while this node leads, until ctx ends.
-func Run(ctx context.Context, c Config) {
-	own := jobs.Runner{Leads: c.Pool.IsLeader, MayDelete: c.Guard, Logger: c.Logger}
-	own.Run(ctx, Job(c))
-}
-
-// Job returns the work of Run as a row for a node's table of jobs.
+// Job returns the row for a node's table of jobs that purges expired messages while the node leads.
 func Job(c Config) jobs.Job {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)

@@ -164,24 +164,3 @@ func TestWarningOfImportedReactions(t *testing.T) {
 		f.expectReadWarns(name == "reactor", "/holds/"+name, "imported reactions")
 	}
 }
-
-func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
-	const export, warning = "/case?format=csv&user=alice&with_conversations=true", "imported from Slack"
-	f, _ := indexed(t)
-	f.imported("private", []string{"alice", "bob"}, "bob")
-	f.imported("Direct: bob, bot", []string{"bob"}, "bob")
-	f.expectReadWarns(false, export, warning)
-	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
-	f.expectReadWarns(true, export, warning)
-	f.expectReadWarns(false, export+"&version=4", warning)
-	f.expectReadWarns(false, export+"&room=private", warning)
-	f.expectReadWarns(true, export+"&room=private&room=Direct:+alice,+bob", warning)
-}
-
-func TestExportInEarlierFormWarnsOfDirectMessagesOfEarlierImports(t *testing.T) {
-	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
-	f.pool.RaiseFormat(t, event.Format04)
-	f.town()
-	f.imported("Direct: alice, bob", []string{"bob"}, "alice") // only the log knows that she took part
-	f.expectReadWarns(true, "/case?format=csv&user=alice&with_conversations=true", "imported from Slack")
-}

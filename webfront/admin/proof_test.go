@@ -25,7 +25,6 @@ type fakeProver struct {
 	from, to event.Offset
 	since    int64
 	size     int64
-	texts    bool
 	broken   error
 }
 
@@ -46,8 +45,8 @@ func (p *fakeProver) Checkpoint(_ context.Context, since int64) (adminapi.LogChe
 	return adminapi.LogCheckpoint{Checkpoint: "pool\n7\n"}, p.broken
 }
 
-func (p *fakeProver) Prove(_ context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (adminapi.FeedProof, error) {
-	p.feedName, p.from, p.to, p.since, p.size, p.texts = feed, from, to, since, size, texts
+func (p *fakeProver) Prove(_ context.Context, feed string, from, to event.Offset, since, size int64) (adminapi.FeedProof, error) {
+	p.feedName, p.from, p.to, p.since, p.size = feed, from, to, since, size
 	return adminapi.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool", Directory: "/archive"}, p.broken
 }
 
@@ -143,12 +142,6 @@ func TestProof(t *testing.T) {
 	}
 	if b := f.do("GET", "/log/records?from=2&to=3", "").Body.String(); b != `{"at":2,"event":"Ag=="}`+"\n"+`{"at":3,"event":"Aw=="}`+"\n" {
 		t.Errorf("%s", b)
-	}
-	if f.prover.texts {
-		t.Error("a program of an earlier version gets a format that it does not know")
-	}
-	if want[adminapi.FeedProof](f, 200, "GET", "/feeds/archive/proof?texts=true", ""); !f.prover.texts {
-		t.Error("texts=true is ignored")
 	}
 	if b := f.do("GET", "/feeds/archive/texts?from=1&to=2&end=3&size=4", "").Body.String(); b != `{"offset":1,"text":"AgME"}`+"\n" {
 		t.Errorf("%s", b)

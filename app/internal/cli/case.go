@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -27,8 +26,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	var groups, withhold []string
-	var only, earlierForm, withConversations, withRooms, withoutMatches bool
-	var verifier verifierRelease
+	var only, withConversations, withRooms, withoutMatches bool
 	var culling cullingFlags
 	cmd := &cobra.Command{Use: "export", Short: "Write an eDiscovery export, with a proof that nothing is missing",
 		Args: cobra.NoArgs,
@@ -66,9 +64,6 @@ func (a *app) caseExportCmd() *cobra.Command {
 		"party of a dispute; the pool's index proves that nothing is missing")
 	hold := cmd.Flags().String("hold", "", "export what this legal `HOLD` covers, with its terms and marks, in the "+
 		"place of people and rooms; --since and --until narrow it further, and --filter replaces its terms")
-	verifier.addTo(cmd)
-	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "export as parley 0.4 did, for a recipient with "+
-		"parley-verify 0.4; a warning says what such an export lacks")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
@@ -86,9 +81,6 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if withRooms && len(f.users)+len(groups) == 0 {
 			return shell.Usagef("case export: --with-rooms needs --user or --group")
 		}
-		if earlierForm && verifier != "" {
-			return shell.Usagef("case export: give either --for-verifier, or --earlier-form for parley-verify 0.4")
-		}
 		q := f.query()
 		culling.addToQuery(cmd, q)
 		if *hold != "" {
@@ -105,15 +97,6 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		if only {
 			q.Set("selected_only", "true")
-		}
-		if earlierForm {
-			q.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
-		}
-		if verifier == verifier05 {
-			q.Set("version", strconv.Itoa(adminapi.CaseVersionIndex))
-		}
-		if verifier == verifier06 {
-			q.Set("version", strconv.Itoa(adminapi.CaseVersion06))
 		}
 		c, err := a.Client()
 		if err != nil {
@@ -134,23 +117,6 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
-		recipient := verifier
-		if earlierForm {
-			recipient = verifier04
-		}
-		switch {
-		case w.OmitsKinds: // it is in no earlier form; if one was requested, the node has said why
-			recipient = verifier07
-		case earlierForm:
-			a.Warn(w.EarlierFormWarnings(format, only)...)
-		case verifier == verifier05 && strings.EqualFold(format, adminapi.CaseFormatRSMF):
-			a.Warn(ediscovery.NoJoinsWarning)
-		}
-		a.warnOfOlderVerifier(recipient, w.VerdictCover, w.Checked)
-		if w.LacksGuestList {
-			a.Warn("guests are in this export or could read its messages, but it does not list them. " +
-				"Only an export for parley-verify 0.7 has guests.csv")
-		}
 		if a.JSON {
 			return a.Emit(w)
 		}
@@ -163,15 +129,10 @@ func (a *app) caseExportCmd() *cobra.Command {
 			a.Say("events %d to %d, %d files in %s, with the pool's signed proof", w.First, w.Last, w.Files, w.Dir)
 			a.Say("the recipient checks it with: `parley-verify --key pool.vkey %s`", w.Dir)
 		}
-		if w.Indexed && (w.Verdict == nil || w.IsDamaged() || w.HasLoss()) {
+		if only && (w.Verdict == nil || w.IsDamaged() || w.HasLoss()) {
 			a.Say("the export has only the selected events, but may lack some; see the warning")
 		} else if w.Indexed {
 			a.Say("the export has only the selected events, and proves by the pool's index that these are all")
-		} else if only {
-			a.Say("NOTE: the export has only the selected events, so it proves what it has, but not that this is all")
-		}
-		if only && !w.Indexed && !earlierForm {
-			a.Say("NOTE: %s", ediscovery.NoIndexNote)
 		}
 		for _, withheld := range w.Withheld {
 			a.Say("withheld: %s", withheld)

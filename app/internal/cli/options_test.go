@@ -63,8 +63,6 @@ func twoValues(words string, f *pflag.Flag) (first, second string) {
 	switch {
 	case f.Value.Type() == "bool":
 		return "false", "true"
-	case f.Name == "for-verifier":
-		return "0.5", "0.6"
 	case f.Value.Type() == "duration":
 		return "71s", "72s"
 	case placeholder == "KINDS":

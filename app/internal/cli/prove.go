@@ -99,7 +99,6 @@ func (a *app) feedProveCmd() *cobra.Command {
 				"Take copies of shared files from a backup.")
 		}
 		defer a.printVerdict(p.Checked)
-		a.warnOfNewEvents(p.Checked)
 		if f.To == 0 {
 			a.warnOfStalledFeed(cmd.Context(), p.Feed)
 		}

@@ -183,6 +183,7 @@ func proveWall(t *testing.T, dir string) {
 			t.Errorf("%s: %+v, %v", option, r, err)
 		}
 	}
+	askAPIForProofs(t, dir, string(r.Wall.ID))
 }
 
 // exportCase: an auditor exports what one user did in one room, and can check it without a server.
@@ -199,20 +200,12 @@ func exportCase(t *testing.T, dir string) {
 		}
 	}
 	exportGroup(t, dir)
-	exportInEarlierForm(t, dir)
 	only := filepath.Join(t.TempDir(), "only")
 	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
-	parley(t, 2, "--dir", dir, "case", "export", "--for-verifier", "0.4", "--out", only)
-	parley(t, 2, "--dir", dir, "case", "export", "--for-verifier", "0.5", "--earlier-form", "--out", only)
-	for _, earlierForm := range []bool{false, true} {
-		out := fmt.Sprint(only, earlierForm)
-		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only",
-			fmt.Sprint("--earlier-form=", earlierForm), "--out", out)
-		r, err := proof.Verify(os.DirFS(out), nil, v)
-		if err != nil || len(r.Findings) > 0 || r.Selection == nil || r.Selection.Vouched > 0 || r.Said.Messages == 0 ||
-			r.Selection.Indexed == earlierForm {
-			t.Errorf("--selected-only, in the earlier form: %t: %+v %v", earlierForm, r, err)
-		}
+	parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only", "--out", only)
+	r, err := proof.Verify(os.DirFS(only), nil, v)
+	if err != nil || len(r.Findings) > 0 || !r.IsIndexed() || r.Selection.Vouched > 0 || r.Said.Messages == 0 {
+		t.Errorf("--selected-only: %+v %v", r, err)
 	}
 	parts := strings.SplitN(kept, "\n", 4)
 	parts[2] = "AAAA" + parts[2][4:]
@@ -263,28 +256,6 @@ func exportGroup(t *testing.T, dir string) {
 		t.Errorf("%+v %v", r, err)
 	}
 	parley(t, 0, "--dir", dir, "hold", "rm", "matter", "--reason", "settled", "--force")
-}
-
-// exportInEarlierForm: mails that name recipients need the format of 0.5, which --earlier-form avoids.
-func exportInEarlierForm(t *testing.T, dir string) {
-	t.Helper()
-	for _, c := range []struct{ options, format, warning string }{
-		{"", "parley-case/4", ""},
-		{"--earlier-form", "parley-case/2", "names no recipients who were offline"},
-		{"--earlier-form --user alice --with-rooms", "parley-case/4", "needs parley-verify 0.5"},
-	} {
-		out := filepath.Join(t.TempDir(), "case")
-		args := []string{"--dir", dir, "case", "export", "--room", "lobby", "--format", "eml", "--out", out}
-		var stdout, stderr strings.Builder
-		code := newApp(&stdout, &stderr, "HOME="+dir).run(t.Context(), append(args, strings.Fields(c.options)...))
-		content, err := os.ReadFile(filepath.Join(out, proof.FileProof))
-		if code != 0 || err != nil || !strings.Contains(stderr.String(), c.warning) {
-			t.Fatalf("%+v: exit code %d, %v: %s", c, code, err, &stderr)
-		}
-		if p, err := proof.ParseProof(content); err != nil || p.Format != c.format {
-			t.Errorf("%+v: %+v, %v", c, p, err)
-		}
-	}
 }
 
 // mailbox accepts every message.

@@ -12,7 +12,6 @@ import (
 func (a *app) supervisionProveCmd() *cobra.Command {
 	var times logFlags
 	var out, earlier string
-	var verifier verifierRelease
 	cmd := &cobra.Command{
 		Use: "prove NAME", Args: cobra.ExactArgs(1),
 		Short:   "Write a signed report of a supervision, which an examiner can check",
@@ -24,7 +23,6 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 	flags.StringVar(&times.until, "until", "", "end at this `TIME`; a date includes the whole day (UTC); default: now")
 	flags.StringVar(&earlier, "since-checkpoint", "",
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
-	verifier.addTo(cmd)
 	flags.StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !ediscovery.IsZip(out) {
@@ -33,18 +31,13 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 		if err := times.times(cmd); err != nil {
 			return err
 		}
-		query := times.query()
-		if verifier == verifier05 {
-			query.Set("cover", "false")
-		}
 		a.WarnOnce() // several requests can bring the same warning
-		written, err := ediscovery.WriteSupervision(cmd.Context(), a.Pool(), args[0], query, earlier, out)
+		written, err := ediscovery.WriteSupervision(cmd.Context(), a.Pool(), args[0], times.query(), earlier, out)
 		if err != nil {
 			return shell.Failed("supervision prove", err)
 		}
 		written.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(written.Checked)
-		a.warnOfOlderVerifier(verifier, written.VerdictCover, written.Checked)
 		if a.JSON {
 			err = a.Emit(written)
 		} else {

@@ -13,7 +13,6 @@ func (a *app) wallProveCmd() *cobra.Command {
 	var f logFlags
 	var out, earlier string
 	var allEvents bool
-	var verifier verifierRelease
 	cmd := &cobra.Command{Use: "prove NAME",
 		Short:   "Write a signed report on whether an information barrier held, which anybody can check",
 		Args:    cobra.ExactArgs(1),
@@ -28,7 +27,6 @@ func (a *app) wallProveCmd() *cobra.Command {
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
 	cmd.Flags().BoolVar(&allEvents, "all-events", false, "with --since: include all earlier events too, for a "+
 		"recipient who does not rely on the pool's index and signature")
-	verifier.addTo(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !ediscovery.IsZip(out) {
@@ -41,9 +39,6 @@ func (a *app) wallProveCmd() *cobra.Command {
 		if q.Has("since") && !allEvents {
 			q.Set("short", "true")
 		}
-		if verifier == verifier05 {
-			q.Set("cover", "false")
-		}
 		a.WarnOnce() // several requests can bring the same warning
 		w, err := ediscovery.WriteWall(cmd.Context(), a.Pool(), args[0], q, earlier, out)
 		if err != nil {
@@ -51,15 +46,13 @@ func (a *app) wallProveCmd() *cobra.Command {
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
-		a.warnOfOlderVerifier(verifier, w.VerdictCover, w.Checked)
 		if a.JSON {
 			err = a.Emit(w)
 		} else {
 			_, err = fmt.Fprintf(a.Stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
 		}
 		if err == nil && q.Has("short") && !w.Short && !a.JSON && !a.Quiet {
-			a.Complain("note: ", "this proof has all events since the pool began, because its period starts there, "+
-				"or because `parley pool upgrade finish` has not run")
+			a.Complain("note: ", "this proof has all events since the pool began, because its period starts there")
 		}
 		if err == nil && !w.Held {
 			return fmt.Errorf("wall prove: information barrier %q did not hold; the report lists the breaches", args[0])

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"net/url"
 	"os"
 	"path"
@@ -32,6 +31,7 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 		}
 		q.Set("earlier", strconv.FormatInt(size, 10))
 	}
+	q.Set("version", "7") // a node of 0.7 writes its oldest format otherwise
 	if IsZip(out) {
 		read := func(z fs.FS) error {
 			dir, err := fs.Sub(z, proof.PageDir)
@@ -40,9 +40,7 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 			}
 			return err
 		}
-		err := inNewestFormat(q, func(q url.Values) error {
-			return download(ctx, c, apiclient.Get(q, "case", "zip"), out, read)
-		})
+		err := download(ctx, c, apiclient.Get(q, "case", "zip"), out, read)
 		return w, err
 	}
 	if err := vacant(out); err != nil {
@@ -58,7 +56,7 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 	}()
 	ended := false
 	var last adminapi.FeedFile
-	err = streamCase(ctx, c, q, apiclient.Each(func(x adminapi.FeedFile) error {
+	err = c.Stream(ctx, apiclient.Get(q, "case"), apiclient.Each(func(x adminapi.FeedFile) error {
 		if ended = x.Ended; ended {
 			last = x
 			return nil
@@ -93,7 +91,6 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 	}
 	w, err = describe(os.DirFS(out), earlier, out)
 	w.Later, w.Newer, w.Unshown, w.Vouched = last.Later, last.Newer, last.Unshown, last.Vouched
-	w.LacksGuestList = last.LacksGuestList
 	return w, err
 }
 
@@ -161,9 +158,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
-	w.Hidden, w.OmitsKinds = len(p.Case.Hidden), len(p.Case.OmittedKinds) > 0
-	w.Indexed, w.VerdictCover = p.IsIndexed(), hasVerdictCover(dir)
-	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3
+	w.Hidden, w.Indexed = len(p.Case.Hidden), p.IsIndexed()
 	if p.Case.WithRooms {
 		w.RoomsReceived = len(p.Case.Conversations)
 	}
@@ -179,47 +174,6 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 		w.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	return w, err
-}
-
-// NoJoinsWarning is for RSMF files in the form of version 0.5.
-const NoJoinsWarning = "these RSMF files have no joins and leaves, so they show a latecomer as present all day"
-
-// EarlierFormWarnings says what an export lacks that was requested in the form of version 0.4.
-func (w *Written) EarlierFormWarnings(format string, selectedOnly bool) (warnings []string) {
-	if selectedOnly {
-		warnings = append(warnings, "with --selected-only, the earlier form does not prove that nothing is missing")
-	}
-	if strings.EqualFold(format, adminapi.CaseFormatRSMF) {
-		warnings = append(warnings, NoJoinsWarning)
-	}
-	if w.needsVerifier05 && !w.VerdictCover {
-		return append(warnings, "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks "+
-			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients")
-	}
-	return append(warnings,
-		"the earlier form does not mark hidden messages or restored rooms, and does not say how many linked files "+
-			"are left out because they belong to other rooms. As eml or actiance, it names no recipients who were "+
-			"offline")
-}
-
-// streamCase asks for the directory of a case.
-func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line func([]byte) error) error {
-	return inNewestFormat(q, func(q url.Values) error { return c.Stream(ctx, apiclient.Get(q, "case"), line) })
-}
-
-// inNewestFormat asks for a case in the newest format, unless q has a version. Earlier nodes refuse that parameter
-// before they send anything, and are then asked without it.
-func inNewestFormat(q url.Values, ask func(url.Values) error) error {
-	newest := maps.Clone(q)
-	if !q.Has("version") {
-		newest.Set("version", strconv.Itoa(adminapi.CaseVersion07))
-	}
-	err := ask(newest)
-	if apiclient.IsUnknownParameter(err, "version") {
-		newest.Del("version")
-		return ask(newest)
-	}
-	return err
 }
 
 // vacant returns an error for a directory that has files.

@@ -31,9 +31,6 @@ func (p *Prover) Zip(ctx context.Context, w io.Writer, feed string, first, last 
 		return err
 	}
 	made, err := proof.Prove(ctx, p, feed, first, last, last, size, 0)
-	if err == nil {
-		err = made.AddContents(p, "")
-	}
 	if err != nil {
 		return err
 	}

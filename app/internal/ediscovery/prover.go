@@ -151,7 +151,8 @@ func (p *Prover) Checkpoint(ctx context.Context, since int64) (out adminapi.LogC
 }
 
 // Prove implements adminapi.Prover.
-func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (out adminapi.FeedProof, err error) {
+func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64,
+) (out adminapi.FeedProof, err error) {
 	var signed []byte
 	if size == 0 {
 		if size, signed, _, err = p.sign(ctx); err != nil {
@@ -178,26 +179,18 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	if err != nil {
 		return out, fmt.Errorf("prove feed %s: %w", feed, err)
 	}
-	if texts {
-		adapter := ""
-		if f.Info.Adapter == "" { // the log does not have it
-			adapter = p.static(feed).Adapter
-		}
-		if err := made.AddContents(p, adapter); err != nil {
-			return out, err
-		}
+	if f.Info.Adapter == "" { // the log does not have it
+		made.Adapter = p.static(feed).Adapter
+	}
+	if made.Format, err = p.feedFormat(ctx, made); err != nil {
+		return out, err
 	}
 	b, err := made.Encode()
 	if err != nil {
 		return out, err
 	}
 	out = adminapi.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
-	out.Retired = f.Retired
-	if texts && s.Uses(event.Format03) {
-		if out.Format, err = p.feedFormat(ctx, made); err != nil {
-			return out, err
-		}
-	}
+	out.Format, out.Retired = made.Format, f.Retired
 	if out.Keys, err = p.keys(ctx, s, size); err != nil {
 		return out, err
 	}
@@ -215,7 +208,7 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	if err := p.AwaitReceipts(ctx, s.Offset()); err != nil {
 		return out, err
 	}
-	dirs, err := compliance.NewPlaces(p.Receipts, p.Node).Dirs()
+	dirs, err := compliance.DeliveredDirs(p.Receipts, p.Node)
 	for _, dir := range dirs[feed] {
 		if dir != filepath.Clean(out.Directory) {
 			out.Earlier = append(out.Earlier, dir)
@@ -236,8 +229,8 @@ func firstToProve(f *chat.Feed, from, to event.Offset) (event.Offset, error) {
 	return f.Retired + 1, nil
 }
 
-// feedFormat returns the format for the proof of a feed in a pool that writes format 0.3 or later. It is the earlier
-// one unless the feed was set to name recipients while it made these deliveries.
+// feedFormat returns the format for the proof of a feed. The proof has the file recipients if the feed was set to name
+// recipients while it made these deliveries.
 func (p *Prover) feedFormat(ctx context.Context, of *proof.Proof) (string, error) {
 	named := false
 	settings := p.Index.Find(1, of.End, auditindex.All{auditindex.Kinds(event.KindFeedSet)})

@@ -40,11 +40,10 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err != nil {
 		return lacks, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	c, salted, err := p.find(ctx, &q)
+	c, err := p.find(ctx, &q)
 	if err != nil {
 		return lacks, err
 	}
-	byPosting := salted || q.SelectedOnly
 	if err := begin(); err != nil {
 		return lacks, err
 	}
@@ -64,7 +63,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		end = index.Marker - 1
 	}
 	_, last, err := p.between(q.Since, q.Until, end)
-	if byPosting && (err == nil || errors.Is(err, chat.ErrNotFound)) {
+	if err == nil || errors.Is(err, chat.ErrNotFound) {
 		last, err = c.GoByPosting(ctx, p.Log, p.Views.State(), last, end)
 	}
 	if err != nil {
@@ -77,7 +76,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		return lacks, err
 	}
 	q.SetLimits(c.Limits())
-	messages := p.messagesOf(c, &q, salted)
+	messages := p.messagesOf(c, &q)
 	messages.inScope = c.ScopeTest()
 	chosen, err := p.cull(ctx, messages, &q, last)
 	if err != nil {
@@ -88,7 +87,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err != nil {
 		return lacks, err
 	}
-	out := disclosure.Case{Case: c, Last: last, Settings: info, Adapter: adapter, Salted: salted,
+	out := disclosure.Case{Case: c, Last: last, Settings: info, Adapter: adapter, Now: now,
 		Checkpoint: signed, Size: size, Key: key, Keys: keys, Earlier: q.Earlier, Out: write,
 		Uploaded: func(id event.FileID) (event.Offset, error) {
 			f, _, err := p.Files.Get(id)
@@ -97,21 +96,13 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
-	out.Files, out.Accounts, out.Index, c.Spool = p.Shared, now, index, p.Spool
-	if salted && q.Version >= adminapi.CaseVersionCustodians {
-		out.Now = now
-		for _, group := range q.Groups {
-			out.Groups = append(out.Groups, proof.CaseGroup(group))
-		}
-		for _, owner := range q.EarlierOwners {
-			out.EarlierOwners = append(out.EarlierOwners, proof.EarlierOwner(owner))
-		}
+	out.Files, out.Index, out.Plan, c.Spool = p.Shared, index, chosen.Plan, p.Spool
+	for _, group := range q.Groups {
+		out.Groups = append(out.Groups, proof.CaseGroup(group))
 	}
-	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
-	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06) || c.Asked().WithoutMatches
-	out.Knows07 = p.knows07(&q)
-	out.Plan = chosen.Plan
-	out.Cover = out.Knows06 || p.Trial
+	for _, owner := range q.EarlierOwners {
+		out.EarlierOwners = append(out.EarlierOwners, proof.EarlierOwner(owner))
+	}
 	var made disclosure.Written
 	if q.Page {
 		made, err = p.withPage(ctx, &out)
@@ -121,8 +112,8 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
 	}
-	// Both come from an event that was recorded after find, so the next try takes it into account.
-	if errors.Is(err, disclosure.ErrGrown) || errors.Is(err, disclosure.ErrNeedsFormat07) {
+	// This comes from an event that was recorded after find, so the next try takes it into account.
+	if errors.Is(err, disclosure.ErrGrown) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "%v: try again", err)
 	}
 	if err != nil {
@@ -134,26 +125,13 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if l := c.Corrected(); l.Messages > 0 {
 		lacks.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
-	lacks.Unshown, lacks.Vouched, lacks.GuestList = made.Unshown, made.Vouched, made.LacksGuestList
+	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
 	return lacks, nil
 }
 
-// knows07 reports whether a case may have the format of 0.7.
-func (p *Prover) knows07(q *adminapi.CaseQuery) bool {
-	return q.Version >= adminapi.CaseVersion07 && p.Views.State().Uses(event.Format07)
-}
-
-// NoIndexNote says why a case of only the selected events lacks the proof from the index, although it was asked for.
-const NoIndexNote = "an export of only the selected events proves that nothing is missing once the pool writes " +
-	"format 0.5: run `parley pool upgrade finish`, or export with all events"
-
-func asksForIndex(q *adminapi.CaseQuery) bool {
-	return q.SelectedOnly && q.Version >= adminapi.CaseVersionIndex
-}
-
-// indexFor commits the verifiable index for a case that proves by it that nothing is missing. For others it is nil.
+// indexFor commits the verifiable index for a case of only the selected events. For others it is nil.
 func (p *Prover) indexFor(ctx context.Context, q *adminapi.CaseQuery) (*disclosure.CommittedIndex, error) {
-	if !asksForIndex(q) || !p.Views.State().Uses(event.Format05) {
+	if !q.SelectedOnly {
 		return nil, nil
 	}
 	snapshot, commit, err := p.CommitIndex(ctx)
@@ -163,15 +141,15 @@ func (p *Prover) indexFor(ctx context.Context, q *adminapi.CaseQuery) (*disclosu
 	return &disclosure.CommittedIndex{Snapshot: snapshot, Commit: commit}, nil
 }
 
-// find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
-func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance.Case, salted bool, err error) {
+// find starts a case, or refuses one of a time without events.
+func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (*compliance.Case, error) {
 	if err := p.Views.Settle(ctx); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	head := p.Views.State().Offset()
 	first, last, none := p.between(q.Since, q.Until, head)
 	if none != nil && !errors.Is(none, chat.ErrNotFound) {
-		return nil, false, none
+		return nil, none
 	}
 	if none != nil {
 		none = p.explainEmptyPeriod(ctx, none, verdict.Span{First: first, Last: last, Until: q.Until}, head)
@@ -180,50 +158,27 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	if last == head { // the period may not be over
 		last = 0
 	}
-	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
-	if !salted && (len(q.Withhold) > 0 || q.Format == rsmf.Name) {
-		return nil, false, chat.Refuse(chat.CodeInvalid, "withheld rooms and the format rsmf need a pool that writes "+
-			"format 0.3 or later; run `parley pool upgrade finish` first")
-	}
-	salted = salted || q.WithRooms
-	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
-		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
-		WithRooms:         q.WithRooms, WithImportedConversations: q.Version >= adminapi.CaseVersion05,
-		Withhold: q.Withhold, Last: last,
-		WithoutMatches: q.WithoutMatches && p.Views.State().Uses(event.Format05), // earlier formats have no policies
-		Index:          p.Index}, head, p.Base)
+	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Last: last, Since: q.Since, Until: q.Until,
+		Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly, WithConversations: q.WithConversations,
+		WithRooms: q.WithRooms, Withhold: q.Withhold, WithoutMatches: q.WithoutMatches, Index: p.Index}, head, p.Base)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
-	switch l := c.Later(); {
-	case none == nil:
-	case l.Messages == 0 && len(c.People) > 0 && !q.WithRooms:
-		return nil, false, chat.Refuse(chat.CodeNotFound,
+	switch {
+	case none == nil, c.Later().Messages > 0: // messages of the period can have been imported after it
+	case len(c.People) > 0 && !q.WithRooms:
+		return nil, chat.Refuse(chat.CodeNotFound,
 			"%v; to look for imported messages that these people received, add --with-rooms", none)
-	case l.Messages == 0:
-		return nil, false, none
-	case !salted && !q.SelectedOnly: // verifiers of earlier formats do not know the selection by posting
-		return nil, false, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
+	default:
+		return nil, none
 	}
 	q.SetLimits(c.Limits())
-	messages := p.messagesOf(c, q, salted)
+	messages := p.messagesOf(c, q)
 	messages.tellLeftOut(ctx, q)
-	if q.RevealedKinds != nil && !p.knows07(q) {
-		*q.RevealedKinds, err = messages.revealedKinds(ctx)
-		// No earlier verifier knows such an event, so the recipient loses nothing by the newer format.
-		if errors.Is(err, disclosure.ErrNeedsFormat07) && q.Version < adminapi.CaseVersion07 {
-			q.Tell("this export needs parley-verify 0.7, because " + err.Error())
-			q.Version, *q.RevealedKinds = adminapi.CaseVersion07, nil
-			return p.find(ctx, q)
-		}
-		if err != nil {
-			return nil, false, err
-		}
-	}
 	if q.HasMatches != nil {
 		*q.HasMatches, err = messages.hasMatches(ctx)
 	}
-	return c, salted, err
+	return c, err
 }
 
 // explainEmptyPeriod adds to the refusal of a period without events that they may be lost, if that is so.
@@ -242,11 +197,11 @@ func (p *Prover) explainEmptyPeriod(ctx context.Context, refusal error, span ver
 
 // Count says how much a case has. It reads only the messages of the case, as far as the index has them.
 func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.CaseCount, err error) {
-	c, salted, err := p.find(ctx, &q)
+	c, err := p.find(ctx, &q)
 	if err != nil {
 		return n, err
 	}
-	messages, now := p.messagesOf(c, &q, salted), p.Views.State()
+	messages, now := p.messagesOf(c, &q), p.Views.State()
 	chosen, err := p.cull(ctx, messages, &q, messages.head)
 	if err != nil {
 		return n, err
@@ -301,9 +256,6 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	maps.DeleteFunc(elsewhere, func(id event.FileID, _ bool) bool { return files[id] != "" })
 	if len(elsewhere) > 0 {
 		n.Notes = FilesElsewhereNote(len(elsewhere))
-	}
-	if asksForIndex(&q) && !now.Uses(event.Format05) {
-		n.Notes = strings.TrimSpace(n.Notes + "\n" + NoIndexNote)
 	}
 	return n, err
 }

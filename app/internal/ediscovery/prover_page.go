@@ -29,7 +29,7 @@ func (p *Prover) withPage(ctx context.Context, c *disclosure.Case) (made disclos
 	}
 	defer func() { err = errors.Join(err, kept.Close()) }()
 	out := c.Out
-	c.Page, c.Out = proof.PageFormat, func(name string, piece []byte) error {
+	c.WithPage, c.Out = true, func(name string, piece []byte) error {
 		if err := kept.add(name, piece); err != nil || !c.Unbroken(name) {
 			return err
 		}

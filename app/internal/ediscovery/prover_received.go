@@ -17,18 +17,17 @@ type caseMessages struct {
 	log        compliance.Source
 	finder     recipients.Finder
 	last, head event.Offset // the last event of its period, and of the log
-	byPosting  bool
 	period     event.Period
 	// inScope, unless nil, is the exact test of a case that is about to be written. It replaces selects in each.
 	inScope func(*event.Envelope) bool
 }
 
-func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery, salted bool) *caseMessages {
+func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery) *caseMessages {
 	head := p.Views.State().Offset()
 	_, last, _ := p.between(q.Since, q.Until, head) // find has refused what is wrong
 	return &caseMessages{
 		Case: c, log: p.Log, finder: recipients.Finder{Log: p.Log, Index: p.Index}, last: last, head: head,
-		byPosting: salted || q.SelectedOnly, period: event.Period{Since: q.Since, Until: q.Until},
+		period: event.Period{Since: q.Since, Until: q.Until},
 	}
 }
 
@@ -36,7 +35,7 @@ func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery, salted bo
 func (m *caseMessages) candidates(conditions ...auditindex.Any) auditindex.Candidates {
 	kinds := auditindex.Kinds(event.KindPosted, event.KindMessageImported, event.KindFileUploaded)
 	found := m.finder.Index.Find(m.Asked().First, m.last, append(slices.Clip(conditions), kinds))
-	if m.byPosting && m.period.Until != 0 {
+	if m.period.Until != 0 {
 		imports := append(slices.Clip(conditions),
 			auditindex.Kinds(event.KindMessageImported), auditindex.Dated(m.period.Since, m.period.Until))
 		found.Add(m.finder.Index.Find(m.last+1, m.head, imports))
@@ -86,7 +85,7 @@ func (m *caseMessages) selects(e *event.Envelope, byOthers recipients.Received) 
 	}
 	message, isMessage := event.MessageOf(e)
 	theirs := byOthers.Has(e.Room, e.Offset) || chosen(e.By, e.At) || isMessage && chosen(message.By, message.At)
-	return theirs && m.isChosen(e.Room) && (!m.byPosting || m.period.Has(e, slices.Contains(m.People, e.By)))
+	return theirs && m.isChosen(e.Room) && m.period.Has(e, slices.Contains(m.People, e.By))
 }
 
 // leftOut counts the messages that the case would also have with rooms.

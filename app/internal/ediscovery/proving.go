@@ -61,8 +61,6 @@ type Written struct {
 	Newer   *adminapi.CorrectedLater `json:"corrected_later,omitempty"`
 	Unshown contents.Kinds           `json:"not_in_format,omitempty"`
 	Vouched int                      `json:"only_signed,omitempty"`
-	// LacksGuestList says that a case has guests, but is for a verifier that does not know their list.
-	LacksGuestList bool `json:"lacks_guest_list,omitempty"`
 	// Indexed says that a case of only the selected events proves by the pool's index that they are all.
 	Indexed bool `json:"complete_by_index,omitempty"`
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.
@@ -86,17 +84,12 @@ type Written struct {
 	// Only if files were read from a locked bucket.
 	Bucket *ReadBack `json:"bucket,omitempty"`
 	handover.Checked
-
-	VerdictCover    bool `json:"-"` // it needs parley-verify 0.6
-	needsVerifier05 bool
-	// OmitsKinds says that a case has the format of 0.7, even if it was requested for an earlier verifier.
-	OmitsKinds bool `json:"-"`
 }
 
 // Write writes the directory. After an error it is empty. After a crash it is incomplete, and parley-verify reports that.
 func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, err error) {
 	q := apiclient.Numbers(map[string]uint64{"from": f.From, "to": f.To})
-	q.Set("texts", "true")
+	q.Set("texts", "true") // a node of 0.7 writes its oldest format otherwise
 	if f.Since != "" {
 		size, err := SizeOf(f.Since)
 		if err != nil {
@@ -170,11 +163,9 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 			return out, err
 		}
 	}
-	var shared []string
-	if p.Format != proof.FormatFiles { // a node of an earlier version has only the first
-		if shared, err = texts(ctx, c, p, f.Out); err != nil {
-			return out, err
-		}
+	shared, err := texts(ctx, c, p, f.Out)
+	if err != nil {
+		return out, err
 	}
 	listing, err := proof.List(os.DirFS(f.Out))
 	if err != nil {

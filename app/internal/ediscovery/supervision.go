@@ -27,7 +27,7 @@ import (
 // ProveSupervision passes the files of the report of a supervision to write. The supervision may have been removed.
 // earlier and begin are as in ProveWall.
 func (p *Prover) ProveSupervision(ctx context.Context, name string, period event.Period, earlier int64,
-	cover bool, begin func() error, write func(name string, piece []byte) error,
+	begin func() error, write func(name string, piece []byte) error,
 ) error {
 	if err := p.Views.Settle(ctx); err != nil {
 		return err
@@ -74,7 +74,7 @@ func (p *Prover) ProveSupervision(ctx context.Context, name string, period event
 	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
 		return err
 	}
-	if src.Covering, err = p.covering(ctx, src.Size, cover); err != nil {
+	if src.Losses, err = disclosure.Losses(ctx, p, p.Index, event.Offset(src.Size)); err != nil {
 		return err
 	}
 	err = proof.WriteSupervision(ctx, src, supervision.ID, period, write)
@@ -116,8 +116,6 @@ type SupervisionProof struct {
 	// Files counts the uploads of the supervised people by how much of them was read.
 	Files map[event.FileOutcome]int `json:"files,omitempty"`
 	handover.Checked
-
-	VerdictCover bool `json:"-"` // it needs parley-verify 0.6
 }
 
 // WriteSupervision gets the report of a supervision from a node and writes its zip file. query and earlier are as in
@@ -131,7 +129,8 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		query.Set("earlier", strconv.FormatInt(size, 10))
 	}
-	err = downloadReport(ctx, c, query, "supervisions", name, out, func(zip fs.FS) error {
+	query.Set("cover", "true") // a node of 0.7 leaves it out otherwise
+	err = download(ctx, c, apiclient.Get(query, "supervisions", name, "proof"), out, func(zip fs.FS) error {
 		p, report, err := readReport(zip, earlier)
 		if err != nil {
 			return err
@@ -141,7 +140,6 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		written = SupervisionProof{
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
-			VerdictCover: hasVerdictCover(zip),
 		}
 		if written.Files, err = vouchedFiles(zip); err != nil {
 			return err
@@ -161,7 +159,7 @@ func vouchedFiles(zip fs.FS) (map[event.FileOutcome]int, error) {
 	return vouched.Files, err
 }
 
-// countViolations reads items.csv, which reports for the verifier of release 0.5 have too.
+// countViolations counts the items whose latest verdict is a violation.
 func countViolations(zip fs.FS) (violations int, err error) {
 	file, err := zip.Open("items.csv")
 	if err != nil {

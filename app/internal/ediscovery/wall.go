@@ -11,7 +11,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/admin/adminapi"
 	"parley/internal/export/disclosure"
 	"parley/internal/export/handover"
 	"parley/internal/past/logreplay"
@@ -22,9 +21,9 @@ import (
 
 // ProveWall passes the files of the proof of a wall to write. Before the first it calls begin, once the question is known to have an
 // answer. name is the name or the id of a wall, which may have been removed. earlier is the size of an earlier checkpoint, or 0.
-// version is that of the report, or adminapi.WallVersionShort.
-func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, version int,
-	cover bool, begin func() error, write func(name string, piece []byte) error) error {
+// short asks for the proof that lacks the activity before the period.
+func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, short bool,
+	begin func() error, write func(name string, piece []byte) error) error {
 	if err := p.Views.Settle(ctx); err != nil {
 		return err
 	}
@@ -35,8 +34,8 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 	if err := begin(); err != nil { // its event takes the log up to now
 		return err
 	}
-	src := &proof.WallSource{Source: p, Stored: disclosure.Labelled(p), Earlier: earlier, Version: version}
-	if version >= adminapi.WallVersionShort {
+	src := &proof.WallSource{Source: p, Stored: disclosure.Labelled(p), Earlier: earlier}
+	if short {
 		if src.Past, err = p.past(ctx, id, period); err != nil {
 			return err
 		}
@@ -55,7 +54,7 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
 		return err
 	}
-	if src.Covering, err = p.covering(ctx, src.Size, cover); err != nil {
+	if src.Losses, err = disclosure.Losses(ctx, p, p.Index, event.Offset(src.Size)); err != nil {
 		return err
 	}
 	src.Corrections = p.Log.Corrections()
@@ -63,9 +62,9 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 }
 
 // past commits the verifiable index, and returns what a short proof needs of the time before a period. It returns nil
-// if there is no such time, or the pool has no committed index yet.
+// if there is no such time.
 func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period) (proof.WallPast, error) {
-	if period.Since == 0 || !p.Views.State().Uses(event.Format05) {
+	if period.Since == 0 {
 		return nil, nil
 	}
 	first, err := p.Log.At(period.Since - 1)
@@ -144,8 +143,6 @@ type WallProof struct {
 	Report   string       `json:"report"`
 	Short    bool         `json:"short,omitempty"` // it lacks the activity before its period
 	handover.Checked
-
-	VerdictCover bool `json:"-"` // it needs parley-verify 0.6
 }
 
 // WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
@@ -166,30 +163,11 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 			return errors.New("the answer of the node is not the proof of an information barrier")
 		}
 		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted,
-			Report: report, VerdictCover: hasVerdictCover(z)}
-		w.Short = p.First > 1
+			Report: report, Short: p.First > 1}
 		return nil
 	}
-	q.Set("version", strconv.Itoa(proof.WallVersion3))
-	err = downloadReport(ctx, c, q, "walls", wall, out, read)
-	if isBefore05(err) {
-		q.Del("short")
-		q.Del("cover")
-		q.Set("version", strconv.Itoa(proof.WallVersion))
-		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
-	}
-	if apiclient.IsUnknownParameter(err, "version") { // a node of release 0.3
-		q.Del("version")
-		q.Del("short")
-		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
-	}
+	q.Set("version", "3") // a node of 0.7 writes its oldest format without these two
+	q.Set("cover", "true")
+	err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
 	return w, err
-}
-
-// isBefore05 reports whether a node has refused a proof because it knows neither short proofs nor version 3. Release
-// 0.4 names no cause for a value that it does not know, so only its words tell.
-func isBefore05(err error) bool {
-	problem, ok := errors.AsType[*adminapi.Problem](err)
-	return apiclient.IsUnknownParameter(err, "short") || apiclient.IsUnknownParameter(err, "version") ||
-		ok && strings.Contains(problem.Detail, `version="3" is not one of`)
 }

@@ -158,7 +158,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	}
 	begin := func() error { return nil }
 	_, files := m.verified(func(write func(string, []byte) error) error {
-		q := adminapi.CaseQuery{Since: after.At, Until: after.At, Format: "jsonl", Version: 2}
+		q := adminapi.CaseQuery{Since: after.At, Until: after.At, Format: "jsonl"}
 		_, err := m.n.prover.Case(ctx, q, begin, write)
 		return err
 	})
@@ -173,7 +173,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	}
 	report, _ := m.verified(func(write func(string, []byte) error) error {
 		period := event.Period{Until: after.At}
-		return m.n.prover.ProveWall(ctx, "Deal", period, 0, proof.WallVersion, true, begin, write)
+		return m.n.prover.ProveWall(ctx, "Deal", period, 0, false, begin, write)
 	})
 	if report.Last < after.Offset || report.Last >= later.Offset {
 		t.Errorf("the proof of the barrier ends with event %d, want %d", report.Last, after.Offset)
@@ -181,7 +181,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	for since, first := range map[event.Time]event.Offset{before.At + 1: ahead.Offset, later.At: later.Offset} {
 		report, files = m.verified(func(write func(string, []byte) error) error {
 			period := event.Period{Since: since}
-			return m.n.prover.ProveWall(ctx, "Deal", period, 0, adminapi.WallVersionShort, true, begin, write)
+			return m.n.prover.ProveWall(ctx, "Deal", period, 0, true, begin, write)
 		})
 		if files[proof.FileIndex] == nil || report.First > first || report.First <= before.Offset {
 			t.Errorf("the short proof since %s begins with event %d, want %d", since, report.First, first)
@@ -261,7 +261,7 @@ func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 	sureUntil := func(until event.Time) event.Time {
 		t.Helper()
 		report, _ := m.verified(func(write func(string, []byte) error) error {
-			q := adminapi.CaseQuery{Since: before.At, Until: until, Format: "jsonl", Version: 2}
+			q := adminapi.CaseQuery{Since: before.At, Until: until, Format: "jsonl"}
 			_, err := m.n.prover.Case(t.Context(), q, func() error { return nil }, write)
 			return err
 		})
@@ -283,14 +283,6 @@ func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 	}
 	if sure := sureUntil(after.At); sure != 0 {
 		t.Errorf("a proof that includes the correction is sure only until %s", sure)
-	}
-
-	earlierForm := adminapi.CaseQuery{Until: m.n.log.Corrections()[0].At, Format: "jsonl", Version: 2}
-	earlierForm.Rooms, earlierForm.SelectedOnly = []string{"Quiet"}, true
-	discard := func(string, []byte) error { return nil }
-	_, err := m.n.prover.Case(t.Context(), earlierForm, func() error { return nil }, discard)
-	if err == nil || !strings.Contains(err.Error(), "Leave out --earlier-form") {
-		t.Errorf("an export that would fail its check: %v", err)
 	}
 }
 
@@ -330,7 +322,7 @@ func TestSupervisionReportWaitsForAnOverdueDraw(t *testing.T) {
 	m.postAt(0, "before the stop")
 	m.postAt(40*oneDay, "after the stop")
 	var report []byte
-	err := m.n.prover.ProveSupervision(t.Context(), "Desk", event.Period{}, 0, true, func() error { return nil },
+	err := m.n.prover.ProveSupervision(t.Context(), "Desk", event.Period{}, 0, func() error { return nil },
 		func(name string, piece []byte) error {
 			if name == proof.FileReport {
 				report = append(report, piece...)

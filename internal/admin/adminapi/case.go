@@ -12,7 +12,6 @@ type CaseQuery struct {
 	Options       map[string]string
 	Earlier       int64 // size of an earlier checkpoint, to prove that the log continues it; 0: none
 	SelectedOnly  bool  // tell nothing of other events
-	Version       int64 // the highest N of the format parley-case/N that the caller reads; 0 means 1
 	Page          bool  // with a page, as the zip file has it. The pieces of each file then follow each other
 
 	WithConversations bool        // also what others wrote in the direct conversations of People
@@ -21,11 +20,11 @@ type CaseQuery struct {
 	EarlierOwners     []CaseEarlierOwner
 
 	Withhold []string // rooms that are left out and counted
-	// WithoutMatches leaves out what can reveal a content policy or its matches. It needs CaseVersion06.
+	// WithoutMatches leaves out what can reveal a content policy or its matches.
 	WithoutMatches bool
 
 	// Filter has terms as in the compliance search. The export produces the hits, their threads, and Around messages on
-	// either side, and only lists the other messages. Empty: it produces all. These four fields need CaseVersion07.
+	// either side, and only lists the other messages. Empty: it produces all.
 	Filter           string
 	Around           int
 	ProduceMessages  []CaseMessage // are produced even if they are no hits
@@ -38,10 +37,7 @@ type CaseQuery struct {
 	LeftOut *ReceivedLeftOut
 	// HasMatches, unless nil, learns in the same way whether the people and the period have records of supervision.
 	HasMatches *bool
-	// RevealedKinds, unless nil, gets the kinds of events that the export has in full only because it is in a format
-	// before 0.7.
-	RevealedKinds *[]string
-	Terms         CaseTerms // the compiled Filter
+	Terms      CaseTerms // the compiled Filter
 	// Privileged has the messages that an active legal hold marks as withheld, sorted by room. A Prover warns of those
 	// that it produces.
 	Privileged []event.Hit
@@ -134,31 +130,7 @@ type CaseLacks struct {
 	Newer   *CorrectedLater
 	Unshown map[string]int // events by kind that the format cannot have
 	Vouched int            // with SelectedOnly: events that only the signature of the case vouches for
-
-	GuestList bool // the case has guests, but the version that was asked for cannot list them
 }
-
-// CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,
-// earlier owners and renamed authors.
-const CaseVersionCustodians = 3
-
-// CaseVersion05 is the CaseQuery.Version of callers who can read the additions of version 0.5, such as withheld rooms.
-const CaseVersion05 = 4
-
-// CaseVersionIndex is the CaseQuery.Version of callers who can check that a case of only the selected events is
-// complete, by the pool's index.
-const CaseVersionIndex = 5
-
-// CaseVersion06 is the CaseQuery.Version of callers who can check the additions of version 0.6, such as joins and
-// leaves in RSMF. An export has them once the pool writes format 0.6.
-const CaseVersion06 = 6
-
-// CaseVersion07 is the CaseQuery.Version of callers who can check the additions of version 0.7. An export has them
-// once the pool writes format 0.7.
-const CaseVersion07 = 7
-
-// WallVersionShort stands for the short proof of an information barrier, which has version 3 of the report.
-const WallVersionShort = 4
 
 // CaseFormatRSMF is the format for review tools. Only cases have it, and no feeds.
 const CaseFormatRSMF = "rsmf"

@@ -143,8 +143,6 @@ type FeedFile struct {
 	Newer   *CorrectedLater `json:"corrected_later,omitempty" doc:"messages edited or withdrawn after the period"`
 	Unshown map[string]int  `json:"not_in_format,omitempty" doc:"events that the format omits; csv omits none"`
 	Vouched int             `json:"only_signed,omitempty" doc:"events that only the signature vouches for"`
-
-	LacksGuestList bool `json:"lacks_guest_list,omitempty" doc:"the case has guests; only version 7 lists them"`
 }
 
 // FeedStatus is the status of a compliance feed, a line of `feed list --json`.

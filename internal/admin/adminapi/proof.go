@@ -14,8 +14,8 @@ type Prover interface {
 	Checkpoint(ctx context.Context, since int64) (LogCheckpoint, error)
 	// Prove returns the proof for the files of a feed with the events from..to; 0: from the first, to the last
 	// delivered. since, unless 0, is the size of an earlier checkpoint for a consistency proof. size, unless 0, is the
-	// size of the checkpoint to use, which the caller has. texts says that the caller will fetch the texts too.
-	Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (FeedProof, error)
+	// size of the checkpoint to use, which the caller has.
+	Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64) (FeedProof, error)
 	// Texts calls visit with the pieces of what is needed to compare the files of a proof with the events.
 	Texts(ctx context.Context, feed string, r ProvenRange, visit func(ProofPiece) error) error
 	// Case calls write with the pieces of the files of a case. Before the first it calls begin, once the question is known to
@@ -28,7 +28,7 @@ type Prover interface {
 // FeedProof has the contents of a proof's directory, except for the records and the files.
 type FeedProof struct {
 	Proof      json.RawMessage `json:"proof" doc:"proof.json"`
-	Format     string          `json:"format,omitempty" doc:"put this into the field format of proof.json, so that earlier verifiers say that they do not know it; absent: they can check the proof"`
+	Format     string          `json:"format,omitempty" doc:"of proof.json; nodes of 0.7 give it only here"`
 	Checkpoint string          `json:"checkpoint" doc:"signed note"`
 	Adapter    string          `json:"adapter" doc:"of the feed"`
 	Keys       json.RawMessage `json:"keys,omitempty" doc:"keys.json; absent: the pool has its first key"`

@@ -34,27 +34,15 @@ type Case struct {
 	Last     event.Offset   // the last event of its time, or the last import of a message of that time
 	Settings event.FeedInfo // the format and its options
 	Adapter  func(compliance.FS) (compliance.Adapter, error)
-	Salted   bool // give it the name of the format that earlier verifiers do not know, and files of format 0.3
 
-	Page string // the form of the page that will be beside it; empty: none
+	WithPage bool // a page will be beside it
 
-	// Now is a state that has all events of the case. It is nil if the reader does not know proof.Custodians.
-	Now           *chat.State
+	Now           *chat.State // has all events of the case
 	Groups        []proof.CaseGroup
 	EarlierOwners []proof.EarlierOwner
 
-	// Knows05 says that the reader knows the additions of version 0.5, so that the case may use them unasked.
-	Knows05 bool
-	// Cover asks for the page that prints the verdict. A case with a loss gets it anyway, because the earlier pages say
-	// that nothing is missing.
-	Cover bool
-	// Knows06 says that the reader knows the additions of version 0.6.
-	Knows06 bool
-	// Knows07 says that the reader knows the additions of version 0.7. The case gets that format only if it uses one.
-	Knows07 bool
-
-	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
-	// and the checkpoint has its commit.
+	// Index lets a case of only the selected events prove that they are all. Its marker is after Last, and the
+	// checkpoint has its commit. Other cases need none.
 	Index *CommittedIndex
 
 	Checkpoint []byte // signed by Key
@@ -69,8 +57,6 @@ type Case struct {
 	Uploaded func(event.FileID) (event.Offset, error)
 	// Files has the shared files for formats that attach them.
 	Files compliance.SharedFiles
-	// Accounts is a state that has all events of the case. RSMF and the list of guests need it.
-	Accounts *chat.State
 	// RSMFLimits are those of the format RSMF, which needs no Adapter.
 	RSMFLimits rsmf.Limits
 	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
@@ -86,8 +72,6 @@ func (c *Case) Unbroken(name string) bool {
 type Written struct {
 	Unshown contents.Kinds // selected events that the format cannot have
 	Vouched int            // in a selection: events that only the signature of the case vouches for
-
-	LacksGuestList bool // the case has guests, but its format cannot list them
 }
 
 // file is a file of the case while it is written.
@@ -176,13 +160,14 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
-		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
+		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
 	w.about.WithoutMatches = asked.WithoutMatches
-	if c.Knows07 {
-		c.Omission = OmissionOf(c.Case)
-		w.omission = c.Omission
+	if c.WithPage {
+		w.about.Page = proof.PageFormat
 	}
+	c.Omission = omissionOf(c.Case)
+	w.omission = c.Omission
 	if len(c.Withheld) > 0 {
 		w.seal = w.sealWithheld
 	}
@@ -200,23 +185,13 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	if err := w.findLosses(ctx, span, c.Size); err != nil {
 		return Written{}, err
 	}
-	c.Salted = c.Salted || w.printsVerdict() // the first format of a case cannot have that cover
-	if c.Salted || asked.SelectedOnly {
-		c.Format = event.Format03
-	}
 	write, keys := w.complete, c.Keys
 	if asked.SelectedOnly {
 		write = w.selection
 	}
 	made, err := write(ctx)
 	if err == nil {
-		err = errors.Join(w.endLists(), w.writeGuests())
-	}
-	if err == nil && (c.hasJoins() || asked.WithoutMatches) {
-		made.UseFormat06()
-	}
-	if err == nil && c.Knows07 {
-		made.UseFormat07IfNeeded()
+		err = w.writeGuests()
 	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()
@@ -265,7 +240,7 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 // files writes the files of the format and the shared ones, and calls visit for each selected event.
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
-	w.NoRecipients = !contents.NamesRecipients(&w.Settings) && !w.poolHasGuests() // their list needs the rooms' roles
+	w.NoRecipients = !contents.NamesRecipients(&w.Settings) && !w.Now.HasGuests() // their list needs the rooms' roles
 	if err := w.startLists(); err != nil {
 		return nil, err
 	}
@@ -286,7 +261,6 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 			return nil, err
 		}
 	}
-	omission := OmissionOf(w.Case.Case)
 	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
 		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
@@ -298,10 +272,6 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
-		// This fails only in an earlier format, because the format of 0.7 does not select such events.
-		if err := CheckEarlierFormat(w.Case.Case, omission, &e); err != nil {
-			return err
-		}
 		if v, ok := e.Event.(*event.MessagesRemoved); ok && w.Plan != nil && v.Query.Text != "" { // no node writes that
 			return fmt.Errorf("the removal in event %d has search words, which could quote a message", e.Offset)
 		}
@@ -342,17 +312,14 @@ func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
 		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored,
-		Hidden: w.about.Hidden, Joins: w.hasJoins()}
+		Hidden: w.about.Hidden}
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded
-// these, or at another time. Verifiers of earlier formats would refuse them.
+// these, or at another time.
 func (w *writing) contents(e *event.Envelope) error {
 	if f, ok := e.Event.(*event.FileUploaded); ok {
 		return w.share(f)
-	}
-	if w.Format != event.Format03 {
-		return nil
 	}
 	for _, id := range contents.Linked(e) {
 		if w.shared[id] {
@@ -435,7 +402,8 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.describePeople(w.discloseLastNames())
+	w.discloseLastNames()
+	w.describePeople()
 	w.describeOmissions()
 	for _, e := range w.linked {
 		if _, removed := w.removed[e.Event.(*event.FileUploaded).File]; !removed { // its hash would confirm a guess
@@ -450,12 +418,8 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 		return nil, err
 	}
 	w.describeLaterChanges()
-	made, err := proof.ProveCase(ctx, w.Log, &w.about, w.Settings.Adapter, r.First, r.Last, w.Size, w.Earlier)
-	if err == nil && w.Salted {
-		made.Format = proof.FormatSaltedCase
+	if err := w.endLists(); err != nil {
+		return nil, err
 	}
-	if err == nil {
-		made.RaiseCaseFormat()
-	}
-	return made, err
+	return proof.ProveCase(ctx, w.Log, &w.about, w.Settings.Adapter, r.First, r.Last, w.Size, w.Earlier)
 }

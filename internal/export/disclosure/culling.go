@@ -22,10 +22,6 @@ func (c *Case) CheckPlan(ctx context.Context, log Log) error {
 	if c.Plan == nil {
 		return nil
 	}
-	if !c.Knows07 || !c.Salted || c.Asked().SelectedOnly && c.Index == nil {
-		return chat.Refuse(chat.CodeInvalid, "terms and withheld messages need the proof format of version 0.7: "+
-			"run `parley pool upgrade finish`, and leave out --for-verifier and --earlier-form")
-	}
 	if err := c.Plan.Check(); err != nil {
 		return chat.Refuse(chat.CodeInvalid, "cannot export: %v", err)
 	}

@@ -19,7 +19,7 @@ type guestAccess struct {
 
 // findGuestAccess replays the changes of rights.
 func (w *writing) findGuestAccess(ctx context.Context) error {
-	if !w.poolHasGuests() {
+	if !w.Now.HasGuests() {
 		return nil
 	}
 	w.guestAccess.names = map[event.Principal]string{}

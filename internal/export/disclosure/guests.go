@@ -10,12 +10,10 @@ import (
 	"parley/projections/chat"
 )
 
-func (w *writing) poolHasGuests() bool { return w.Accounts != nil && w.Accounts.HasGuests() }
-
 // learnGuests notes the guest who has caused the present event of a cut, and the guests who could read it, then or
 // later, if the files show it.
 func (w *writing) learnGuests(cut compliance.Cut, e *event.Envelope) {
-	if !w.poolHasGuests() || slices.Contains(w.Withheld, e.Room) {
+	if !w.Now.HasGuests() || slices.Contains(w.Withheld, e.Room) {
 		return
 	}
 	if fate := w.Plan.Fate(e.Offset); fate == culling.IsListed || fate == culling.IsWithheld {
@@ -63,24 +61,15 @@ func (w *writing) addGuestsWithoutMessages() {
 		}
 	}
 	for _, person := range w.People {
-		if name, wasGuest := w.guestAccess.names[person]; wasGuest && !isStaff(w.Accounts, person) {
+		if name, wasGuest := w.guestAccess.names[person]; wasGuest && !isStaff(w.Now, person) {
 			w.guests.AddIfMissing(guestlist.Guest{Person: person, Name: name})
 		}
 	}
 }
 
-// listedGuests returns the guests that the case names. Earlier verifiers would refuse the list.
-func (w *writing) listedGuests() []guestlist.Guest {
-	if !w.Knows07 {
-		return nil
-	}
-	return w.guests.Guests
-}
-
 // writeGuests writes the list of guests, if the case has one.
 func (w *writing) writeGuests() error {
-	w.LacksGuestList = len(w.listedGuests()) < len(w.guests.Guests)
-	if len(w.listedGuests()) == 0 {
+	if len(w.guests.Guests) == 0 {
 		return nil
 	}
 	_, err := w.whole(guestlist.File, w.guests.CSV())

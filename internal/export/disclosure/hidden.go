@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"parley/internal/export/rsmf"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
@@ -16,7 +15,7 @@ func (w *writing) findHidden(ctx context.Context) (map[event.Offset]bool, error)
 	hidden := map[event.Offset]bool{}
 	until := w.Asked().Until
 	hasLaterImports := w.ByPosting && until != 0
-	if len(w.People) == 0 && !hasLaterImports || !w.Knows05 && w.Settings.Adapter != rsmf.Name {
+	if len(w.People) == 0 && !hasLaterImports {
 		return hidden, nil
 	}
 	last, err := w.endOfLastImport()

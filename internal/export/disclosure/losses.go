@@ -79,9 +79,6 @@ func (t *teller) findLosses(ctx context.Context, span verdict.Span, size int64) 
 	return err
 }
 
-// printsVerdict reports whether the case gets the cover with the verdict.
-func (w *writing) printsVerdict() bool { return w.Page != "" && (w.Cover || len(w.losses) > 0) }
-
 // findFeedLosses is findLosses for the proof of a feed, which covers the time before its next event.
 func (t *teller) findFeedLosses(ctx context.Context, r Range) error {
 	if r.End >= event.Offset(r.Size) { // the entries have them all

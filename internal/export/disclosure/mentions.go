@@ -12,7 +12,7 @@ import (
 // learnMentions notes whom the present event of a cut mentions. e must have only the text that the files show.
 func (w *writing) learnMentions(cut compliance.Cut, e *event.Envelope) {
 	message, _ := event.MessageOf(e)
-	if !w.Knows07 || !strings.ContainsAny(message.Text, spans.AtSigns) {
+	if !strings.ContainsAny(message.Text, spans.AtSigns) {
 		return
 	}
 	if imported, ok := e.Event.(*event.MessageImported); ok && imported.ByAdmin { // a replacement mentions nobody

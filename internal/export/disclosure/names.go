@@ -33,10 +33,10 @@ type ownedAddress struct {
 
 // learnNames follows a selected event if the case has a page. It returns the rooms on whose pages the event appears.
 func (w *writing) learnNames(cut compliance.Cut, e *event.Envelope) (rooms []event.RoomID) {
-	if w.Page == "" || contents.Omits(w.Settings.Adapter, e.Event) {
+	if !w.WithPage || contents.Omits(w.Settings.Adapter, e.Event) {
 		return nil
 	}
-	if message, ok := event.MessageOf(e); ok && w.Now != nil {
+	if message, ok := event.MessageOf(e); ok {
 		w.names.learnAuthor(w.Now, message.By, message.At)
 	}
 	switch v := e.Event.(type) {
@@ -96,30 +96,23 @@ func (n *pageNames) authors() (out []event.Tenures) {
 }
 
 // discloseLastNames lets the reader of a complete case know the rooms at its end, where the page takes their names.
-// It discloses a later change of a room only if the name is still the same, and reports whether that was always so.
-func (w *writing) discloseLastNames() (all bool) {
-	all = true
-	for id, last := range w.names.rooms {
-		room, exists := w.StateAfter().Room(id)
-		switch {
-		case len(w.Rooms) > 0, room.Revision == last.given: // the reader has the last name
-		case exists && room.Info.Name == last.name:
-			w.named[room.Revision] = true
-		default:
-			all = false
-		}
-	}
-	return all
-}
-
-// describePeople completes what proof.json says about the people, once the files are written. It chooses the second
-// format of the page only if the case needs it, so that verifiers of version 0.3 can check all other cases.
-func (w *writing) describePeople(hasLastNames bool) {
-	w.addGuestsWithoutMessages()
-	w.about.Mentioned, w.about.Guests = w.mentioned.List(), w.listedGuests()
-	if w.Now == nil {
+// It discloses a later change of a room only if the name is still the same.
+func (w *writing) discloseLastNames() {
+	if len(w.Rooms) > 0 { // the reader has their last names
 		return
 	}
+	for id, last := range w.names.rooms {
+		room, exists := w.StateAfter().Room(id)
+		if exists && room.Revision != last.given && room.Info.Name == last.name {
+			w.named[room.Revision] = true
+		}
+	}
+}
+
+// describePeople completes what proof.json says about the people, once the files are written.
+func (w *writing) describePeople() {
+	w.addGuestsWithoutMessages()
+	w.about.Mentioned, w.about.Guests = w.mentioned.List(), w.guests.Guests
 	w.about.Custodians = proof.Custodians{WithConversations: w.Asked().WithConversations,
 		Conversations: w.ActiveConversations(), Groups: w.Groups, Authors: w.names.authors()}
 	w.about.WithRooms, w.about.ImportedConversations = w.Asked().WithRooms, w.ImportedConversations()
@@ -132,11 +125,5 @@ func (w *writing) describePeople(hasLastNames bool) {
 			owner.Name, owner.Address = "", ""
 		}
 		w.about.EarlierOwners = append(w.about.EarlierOwners, owner)
-	}
-	if w.Page != "" && (w.about.Any() || !hasLastNames) {
-		w.about.Page = proof.PageFormat2
-	}
-	if w.Page != "" && w.about.HasReceived() {
-		w.about.Page = proof.PageFormat3
 	}
 }

@@ -10,17 +10,12 @@ import (
 	"parley/log/event"
 )
 
-// hasJoins reports whether the case gets RSMF files with joins and leaves.
-func (c *Case) hasJoins() bool {
-	return c.Knows06 && c.Settings.Adapter == rsmf.Name && (c.Index != nil || !c.Asked().SelectedOnly)
-}
-
 // startRoster prepares what the files of the format RSMF and the file recipients say about participants.
 func (w *writing) startRoster(ctx context.Context) error {
 	if err := w.CatchUp(ctx, w.Log, event.Offset(w.Size)); err != nil {
 		return err
 	}
-	w.recipients.roster = rsmf.NewRoster(w.Accounts)
+	w.recipients.roster = rsmf.NewRoster(w.Now)
 	find := func(each []event.Tenures) ([]recipients.Received, error) { return w.ReceivedByEach(ctx, w.Log, each) }
 	return w.recipients.roster.FindReaders(w.Limits().People, find)
 }

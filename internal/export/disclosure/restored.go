@@ -14,7 +14,7 @@ import (
 
 // findRestored finds the rooms that were removed and created again during the case, if its files link messages by id.
 func (w *writing) findRestored(ctx context.Context) error {
-	if w.Settings.Adapter != rsmf.Name && (w.Page == "" || !w.Knows05) {
+	if w.Settings.Adapter != rsmf.Name && !w.WithPage {
 		return nil
 	}
 	removed := map[event.RoomID]event.Offset{}

@@ -20,16 +20,13 @@ import (
 func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	var selected, messages []event.Offset
 	erased := erasedMessages{isLastErased: map[event.RoomID]bool{}}
-	var lastAt event.Time
 	hasEvents := map[event.RoomID]bool{}
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
 	writeEntry := func(e *event.Envelope, s stored, withBody bool) error {
-		selected, lastAt = append(selected, e.Offset), e.At
+		selected = append(selected, e.Offset)
 		if _, isMessage := event.MessageOf(e); isMessage {
 			messages = append(messages, e.Offset)
-			if w.Knows07 {
-				erased.follow(e)
-			}
+			erased.follow(e)
 		}
 		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
 	}
@@ -60,10 +57,6 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	if names.Erasures, err = w.erasedRuns(erased.all, need.ErasedBy); err != nil {
 		return nil, err
 	}
-	if w.Index == nil && !w.about.ByPosting && w.about.Until != 0 && lastAt > w.about.Until {
-		return nil, chat.Refuse(chat.CodeConflict, "a wrong clock has dated the last selected event after the period, "+
-			"and the earlier form of an export cannot show that. Leave out --earlier-form (in the API, add version=5)")
-	}
 	for _, e := range w.linked {
 		f := e.Event.(*event.FileUploaded)
 		if _, removed := w.removed[f.File]; !removed {
@@ -84,28 +77,22 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	}
 	tree := w.file(proof.FileTree)
 	w.signed[proof.FileTree] = tree.to.hash
-	w.describePeople(true)
+	w.describePeople()
 	w.describeOmissions()
-	if w.Knows06 {
-		w.describeLaterChanges()
-	}
-	made := proof.SelectionProof(&w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
-	made.RaiseCaseFormat()
-	if w.Index == nil {
-		w.Vouched, err = proof.WriteTree(ctx, tree, w.Log, selected, salted, w.Size)
-	} else {
-		w.Vouched, _ = slices.BinarySearch(selected, salted)
-		err = errors.Join(w.writeIndex(ctx, tree, selected, messages, salted), made.UseIndex(w.Log))
-	}
-	if err != nil {
+	w.describeLaterChanges()
+	w.Vouched, _ = slices.BinarySearch(selected, salted)
+	if err := w.writeIndex(ctx, tree, selected, messages, salted); err != nil {
 		return nil, err
 	}
-	return made, tree.end()
+	if err := errors.Join(tree.end(), w.endLists()); err != nil {
+		return nil, err
+	}
+	return proof.ProveSelection(w.Log, &w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
 }
 
 // silentRooms names the selected rooms that no selected event names, so that the cover can say where nothing was found.
 func (w *writing) silentRooms(names *vouching, hasEvents map[event.RoomID]bool) (rooms []proof.VouchedRoom) {
-	if !w.printsVerdict() || w.Now == nil {
+	if !w.WithPage {
 		return nil
 	}
 	for _, id := range w.about.Rooms {

@@ -8,28 +8,16 @@ import (
 	"parley/log/event"
 )
 
-// describeOmissions adds to proof.json what the case leaves out, once the files are written. It chooses a later
-// format of the page only if the case needs it.
+// describeOmissions adds to proof.json what the case leaves out, once the files are written.
 func (w *writing) describeOmissions() {
 	for _, room := range w.Withheld {
 		w.about.Withheld = append(w.about.Withheld, proof.WithheldRoom{Room: room, Messages: w.WithheldMessages(room)})
 	}
 	w.about.OmittedKinds, w.about.SealedPurges = w.Omission.Result()
-	hasPlaceholders := false
-	if w.Knows05 {
-		hasPlaceholders = slices.ContainsFunc(w.People, event.Principal.Parked)
-		for id := range w.elsewhere {
-			if !w.shared[id] {
-				w.about.FilesElsewhere++
-			}
+	for id := range w.elsewhere {
+		if !w.shared[id] {
+			w.about.FilesElsewhere++
 		}
-	}
-	hasLists := len(w.Withheld)+len(w.about.Restored)+len(w.about.Hidden) > 0
-	if w.Page != "" && (hasLists || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
-		w.about.Page = proof.PageFormat3
-	}
-	if w.printsVerdict() {
-		w.about.Page = proof.PageFormat4
 	}
 }
 

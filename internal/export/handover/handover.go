@@ -15,8 +15,6 @@ import (
 type Checked struct {
 	Verdict *verdict.Verdict `json:"verdict,omitempty" doc:"what the recipient's parley-verify will say"`
 	Advice  []string         `json:"advice,omitempty" doc:"what the sender can do about it"`
-
-	KindsNewIn07 []string `json:"-"` // of the events that earlier verifiers cannot check
 }
 
 // maxFindings keeps the verdict on a thoroughly damaged archive readable.
@@ -37,13 +35,9 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
 		}
 		checked := Checked{Verdict: v, Advice: adviceOn(v)}
-		if outcome.Report == nil {
-			return checked, nil
-		}
-		if len(outcome.Report.Rotations) > 0 {
+		if outcome.Report != nil && len(outcome.Report.Rotations) > 0 {
 			checked.Advice = append(checked.Advice, adviceOnKeys)
 		}
-		checked.KindsNewIn07 = outcome.Report.KindsNewIn07()
 		return checked, nil
 	}
 	return Checked{}, errors.New("none of the pool's known keys has signed it")

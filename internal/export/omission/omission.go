@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"golang.org/x/mod/semver"
-
 	"parley/log/event"
 )
 
@@ -36,7 +34,7 @@ func (s Scope) concealed() (all event.Revelation) {
 
 func (s Scope) isForOutsiders() bool { return s.SelectedOnly || s.WithoutMatches }
 
-// Omission is what an export in the format of 0.7 leaves out, beyond what the released formats do. It remembers what it
+// Omission is what an export leaves out, beyond the kinds of WithMatchesOnly and WithAllRoomsOnly. It remembers what it
 // has left out. The nil Omission leaves out nothing.
 type Omission struct {
 	kinds       []event.Kind
@@ -55,14 +53,6 @@ func For(s Scope) *Omission {
 		sealsPurges: s.isForOutsiders(), sealed: map[event.Offset]bool{}}
 }
 
-// Concerns returns the kinds of events that the omission can leave out or change.
-func (o *Omission) Concerns() []event.Kind {
-	if o.sealsPurges {
-		return append(slices.Clone(o.kinds), event.KindMessagesPurged)
-	}
-	return o.kinds
-}
-
 // Omits reports whether the export leaves out an event that it would select otherwise.
 func (o *Omission) Omits(e *event.Envelope) bool {
 	if o == nil || !slices.Contains(o.kinds, e.Kind()) {
@@ -70,12 +60,6 @@ func (o *Omission) Omits(e *event.Envelope) bool {
 	}
 	o.hasOmitted = true
 	return true
-}
-
-// Insists reports whether an event is one to leave out that no released format has ever had. An export that selects it
-// must have the format of 0.7.
-func (o *Omission) Insists(e *event.Envelope) bool {
-	return slices.Contains(o.kinds, e.Kind()) && semver.Compare(e.Kind().Traits().Since, event.Format07) >= 0
 }
 
 // Seal removes from a selected purge which legal holds kept whose messages, and reports whether it has done so. Without

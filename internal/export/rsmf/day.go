@@ -38,7 +38,6 @@ type day struct {
 	byID    map[uint64]*entry // by the id of each version
 	parents map[uint64]*entry // messages of other days to which this day replies
 
-	joins        bool // see Adapter
 	audiences    audiences
 	lastAudience int // of its own acts
 }
@@ -289,7 +288,7 @@ func (d *day) split(key dayKey, maxEvents int, maxBytes int64) (parts [][]*entry
 	for rest := d.entries; len(rest) > 0; {
 		n := d.countFitting(rest, maxEvents, maxBytes)
 		exceeds := func(last int) bool { return len(d.manifest(key, rest[:last+1]).Events) > maxEvents }
-		if d.joins && exceeds(n-1) { // joins and leaves depend on the whole file
+		if exceeds(n - 1) { // joins and leaves depend on the whole file
 			n = max(1, sort.Search(n, exceeds))
 		}
 		parts, rest = append(parts, rest[:n]), rest[n:]
@@ -319,12 +318,9 @@ func (d *day) contextFor(reply *entry) *entry {
 	parent := cmp.Or(d.byID[reply.thread], d.parents[reply.thread])
 	if parent == nil {
 		e.Type, e.time, e.Timestamp = "history", reply.time, reply.Timestamp
-		e.Body = fmt.Sprintf("message %s is not in this export", e.ID)
+		e.Participant, e.presence = reply.Participant, reply.presence // every event needs a participant
+		e.Body = fmt.Sprintf("replies to message %s, which is not in this export", e.ID)
 		e.note("Context", "stands for the parent of a reply")
-		if d.joins { // every event needs a participant
-			e.Participant, e.presence = reply.Participant, reply.presence
-			e.Body = fmt.Sprintf("replies to message %s, which is not in this export", e.ID)
-		}
 		return e
 	}
 	e.Type, e.time, e.Timestamp, e.presence = parent.Type, parent.time, parent.Timestamp, parent.presence
@@ -366,9 +362,7 @@ func (d *day) manifest(key dayKey, entries []*entry) *manifest {
 	for _, id := range talk.Participants {
 		m.Participants = append(m.Participants, d.people.described(*all.byID[id]))
 	}
-	if d.joins {
-		d.addJoins(m, &talk, all.byID)
-	}
+	d.addJoins(m, &talk, all.byID)
 	for _, e := range m.Events {
 		e.Conversation = talk.ID
 	}

@@ -32,7 +32,6 @@ type file struct {
 	key         dayKey
 	part, parts int // from 1
 	domain      string
-	joins       bool          // see Adapter
 	compressor  *flate.Writer // shared by the files of an export
 }
 
@@ -86,16 +85,13 @@ func (f *file) writeHeader(w io.Writer) {
 		acting[e.Participant] = acting[e.Participant] || !e.isMove()
 		attachments += len(e.Attachments)
 	}
-	var to, names, custodians []string
+	var to, custodians []string
 	for _, p := range f.Participants {
 		if p.ID == first.Participant {
 			field("From", mailbox(p.Display, cmp.Or(p.Email, "no-address@parley.invalid")))
 		}
 		if p.Email != "" && len(to) < maxListed && (len(f.Participants) <= maxListed || acting[p.ID] || p.custodian) {
 			to = append(to, mailbox(p.Display, p.Email))
-		}
-		if !f.joins && len(f.Participants) <= maxListed { // this header cannot quote the comma in "Berg, Björn"
-			names = append(names, oneLine(p.Display))
 		}
 		if p.custodian && len(custodians) < maxListed {
 			custodians = append(custodians, oneLine(p.Display))
@@ -113,7 +109,7 @@ func (f *file) writeHeader(w io.Writer) {
 	field("X-RSMF-EventCount", fmt.Sprint(len(f.Events)))
 	field("X-RSMF-AttachmentCount", fmt.Sprint(attachments))
 	field("X-RSMF-EventCollectionID", f.Collection)
-	field("X-RSMF-Participants", headerText(strings.Join(names, ", ")))
+	// There is no X-RSMF-Participants, because that header cannot quote the comma in "Berg, Björn".
 	field("X-RSMF-Custodian", headerText(strings.Join(custodians, ", ")))
 	field("MIME-Version", "1.0")
 	field("Content-Type", fmt.Sprintf("multipart/mixed; boundary=%q", boundary))

@@ -55,8 +55,6 @@ type Adapter struct {
 	During     event.Tenures
 	Roster     *Roster
 	Limits     Limits
-	// Joins selects the form with the events join and leave, which verifiers of version 0.5 cannot check.
-	Joins bool
 	// Restored has the events that created removed rooms again, ascending.
 	Restored map[event.RoomID][]event.Offset
 	// Hidden has the messages to mark as hidden from users even if the cut lacks the event that hid them, ascending.
@@ -294,11 +292,10 @@ func (x *export) participant(p Person, at event.Time) *participant {
 
 // writeDay writes the files of a day. That is one file, unless the day exceeds the limits.
 func (x *export) writeDay(ctx context.Context, key dayKey, d *day) error {
-	d.joins = x.Joins
 	parts := d.split(key, cmp.Or(x.Limits.Events, maxEvents), cmp.Or(x.Limits.Bytes, maxBytes))
 	for i, entries := range parts {
 		f := &file{key: key, part: i + 1, parts: len(parts), manifest: d.manifest(key, entries),
-			domain: x.cut.State().Domain(), joins: x.Joins, compressor: x.compressor}
+			domain: x.cut.State().Domain(), compressor: x.compressor}
 		receipt, err := x.put(f.name(), func(w io.Writer) error { return f.write(ctx, w) })
 		if err != nil {
 			return err

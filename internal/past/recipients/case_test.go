@@ -117,7 +117,7 @@ func (p *provable) export(t *testing.T, now *chat.State, asked compliance.Asked)
 
 	dir, settings := fstest.MapFS{}, event.FeedInfo{Adapter: jsonl.Kind.Name}
 	c := disclosure.Case{
-		Case: found, Last: event.Offset(size), Settings: settings, Salted: true, Now: now,
+		Case: found, Last: event.Offset(size), Settings: settings, Now: now,
 		Checkpoint: checkpoint, Size: size, Key: signer,
 		Adapter: func(fs compliance.FS) (compliance.Adapter, error) {
 			return jsonl.Kind.New(compliance.Env{Node: "n1", FS: fs, Dir: "case"}, compliance.OptionsOf(&settings))

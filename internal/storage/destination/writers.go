@@ -23,8 +23,7 @@ type look struct {
 	writers map[uint64]Writer // by timeline
 }
 
-// noteWriters compares the positions of a mark with those of the last look. That needs no clock of the other writer,
-// and works with writers of release 0.5.
+// noteWriters compares the positions of a mark with those of the last look. That needs no clock of the other writer.
 func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
 	noted := slices.DeleteFunc(slices.Clone(positions), func(p Position) bool {
 		return p.Pool != head.Pool || p.Timeline != head.Timeline && g.isOwnPast(p, head)

@@ -24,7 +24,7 @@ func TestArchivedObject(t *testing.T) {
 }
 
 func TestArchivedFileOfRetiredDeliveryIsNoFault(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	delivered := p.deliver()
 	p.moveToGlacier(".txt")
 	if deep, _ := p.faults(nil); deep != "archived" {

@@ -28,7 +28,7 @@ func (p *pool) checkingHolder() (h *Holder, syncAfter func(time.Duration) HoldSt
 }
 
 func TestLostLegalHoldsAreSetAgain(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	first := p.deliver()
 	p.set("folder=new", "lock=6y") // which begins another batch
 	p.deliver()
@@ -78,7 +78,7 @@ func TestLostLegalHoldsAreSetAgain(t *testing.T) {
 
 // The server may carry out a request of the release after the new hold has reached the file.
 func TestHoldAfterAReleaseIsCheckedFirst(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	r, period := p.deliverPeriod()
 	p.deliver()
 	h, syncAfter := p.checkingHolder()
@@ -95,7 +95,7 @@ func TestHoldAfterAReleaseIsCheckedFirst(t *testing.T) {
 }
 
 func TestHoldThatReplacesAForeignOneIsReleased(t *testing.T) {
-	p := upgradedPool(t, &eml.Kind)
+	p := newPool(t, &eml.Kind)
 	kept := inBucket + p.deliver().Name
 	for _, name := range p.everything() {
 		p.setLegalHold(name, "ON")
@@ -118,7 +118,7 @@ func TestHoldThatReplacesAForeignOneIsReleased(t *testing.T) {
 }
 
 func TestLateProofOfAPausedFeedIsHeldWithoutACheck(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	for range nearby + 200 {
 		p.alice(&chat.Post{Room: adaptertest.Lobby, Text: "backlog"})
 	}
@@ -140,7 +140,7 @@ func TestLateProofOfAPausedFeedIsHeldWithoutACheck(t *testing.T) {
 }
 
 func TestHoldsOfUnlockedFilesDoNotWaitForTheirTurn(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	stillLocked := inBucket + p.deliver().Name
 	for _, folder := range []string{"second", "third"} {
 		p.set("folder="+folder, "lock=1d")

@@ -211,8 +211,6 @@ func obstacle(s *chat.State, fd *chat.Feed) string {
 		restored = s.RestoreTimeline() != 0 && fd.Receipt < s.TimelineOffset()
 	}
 	switch {
-	case !s.Uses(event.Format05):
-		return "the upgrade is not finished; run `parley pool upgrade finish`"
 	case restored && fd.Paused: // the pool from whose backup this one was made may still run
 		return fmt.Sprintf("the feed is paused since a restore; run `parley feed resume %s`", fd.Name)
 	case restored && fd.Removed:

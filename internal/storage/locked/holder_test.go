@@ -24,16 +24,6 @@ import (
 	"parley/projections/chat"
 )
 
-func upgradedPool(t *testing.T, kind *compliance.Kind) *pool {
-	p := newPool(t, kind)
-	p.finishUpgrade()
-	return p
-}
-
-func (p *pool) finishUpgrade() {
-	p.do(&chat.FinishUpgrade{Members: []event.NodeID{"n1"}, Format: chat.NewestFormat()})
-}
-
 // holder returns the holder of a node that has just started.
 func (p *pool) holder(node event.NodeID) *Holder {
 	mayRelease := func() error {
@@ -129,7 +119,7 @@ func changesHold(r *http.Request) bool {
 }
 
 func TestHoldReachesEarlierAndLaterFilesUntilTheLastRelease(t *testing.T) {
-	p := upgradedPool(t, &eml.Kind)
+	p := newPool(t, &eml.Kind)
 	h := p.holder("n1")
 	first := p.deliver()
 	if status := p.sync(h); status != (HoldStatus{}) {
@@ -157,21 +147,8 @@ func TestHoldReachesEarlierAndLaterFilesUntilTheLastRelease(t *testing.T) {
 	p.expectHeld("released")
 }
 
-func TestHoldWaitsForTheUpgrade(t *testing.T) {
-	p := newPool(t, &jsonl.Kind)
-	h := p.holder("n1")
-	p.deliver()
-	p.hold("A", event.HoldInfo{})
-	if n := p.requests(func() { p.sync(h) }); n != 0 || !strings.Contains(h.Status().Problem, "upgrade finish") {
-		t.Errorf("%d requests, %+v", n, h.Status())
-	}
-	p.finishUpgrade()
-	p.sync(h)
-	p.expectHeld("upgraded", p.everything()...)
-}
-
 func TestHoldCoversTheDeliveriesOfItsPeriod(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.deliver()
 	second, period := p.deliverPeriod()
@@ -198,7 +175,7 @@ func TestHoldCoversTheDeliveriesOfItsPeriod(t *testing.T) {
 
 // In a backlog, the proof of a delivery is named after a later one.
 func TestHoldReachesTheCommonProofOfABacklog(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.alice(&chat.Post{Room: adaptertest.Lobby, Text: "held"})
 	first, at := p.world.Head(), p.State().At()
@@ -219,7 +196,7 @@ func TestHoldReachesTheCommonProofOfABacklog(t *testing.T) {
 }
 
 func TestHoldReachesAProofThatIsStoredLate(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.hold("A", event.HoldInfo{})
 	p.deliver()
@@ -234,7 +211,7 @@ func TestHoldReachesAProofThatIsStoredLate(t *testing.T) {
 }
 
 func TestNewDeliveriesAreGatheredButANewHoldDoesNotWait(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	h.Rest = time.Minute
 	p.deliver()
@@ -263,7 +240,7 @@ func TestNewDeliveriesAreGatheredButANewHoldDoesNotWait(t *testing.T) {
 }
 
 func TestRequestsFollowTheChange(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.hold("A", event.HoldInfo{})
 	var costs []int32
@@ -291,7 +268,7 @@ func TestRequestsFollowTheChange(t *testing.T) {
 }
 
 func TestLegalHoldsOfOthersStay(t *testing.T) {
-	p := upgradedPool(t, &eml.Kind)
+	p := newPool(t, &eml.Kind)
 	h := p.holder("n1")
 	p.deliver()
 	mail, _ := p.named(".eml")
@@ -306,7 +283,7 @@ func TestLegalHoldsOfOthersStay(t *testing.T) {
 }
 
 func TestNothingIsReleasedWhileDeletionIsPaused(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.deliver()
 	p.do(&chatcmd.PauseDeletion{Cause: event.PausedByClock})
@@ -333,7 +310,7 @@ type formerLeader struct{ compliance.Pool }
 func (formerLeader) IsLeader() bool { return true }
 
 func TestNodeWithAnOldStateReleasesNothing(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	p.deliver()
 	p.hold("A", event.HoldInfo{})
@@ -350,7 +327,7 @@ func TestNodeWithAnOldStateReleasesNothing(t *testing.T) {
 
 // The history that a restore has lost may have released the files, and the original pool may still run.
 func TestHoldsAfterARestore(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	r := p.deliver()
 	p.hold("A", event.HoldInfo{})
@@ -373,7 +350,7 @@ func TestHoldsAfterARestore(t *testing.T) {
 }
 
 func TestRestoredPoolLeavesAFormerBucketAlone(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	p.deliver()
 	p.do(&chat.RecordRecovery{Recovery: event.PoolRecovered{Timeline: 1}})
 	p.do(&chat.PauseFeed{Feed: feed})
@@ -389,7 +366,7 @@ func TestRestoredPoolLeavesAFormerBucketAlone(t *testing.T) {
 }
 
 func TestMissingPermissionAndMissingFileAreCounted(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	h := p.holder("n1")
 	gone := p.deliver()
 	p.deliver()
@@ -417,7 +394,7 @@ func TestMissingPermissionAndMissingFileAreCounted(t *testing.T) {
 }
 
 func TestRetiredFileIsNotMissed(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	gone := p.deliver()
 	p.do(&chatcmd.RetireDeliveries{Feed: feed, Last: gone.Last, Until: p.State().At()})
 	p.deliver()
@@ -442,7 +419,7 @@ func TestRetiredFileIsNotMissed(t *testing.T) {
 }
 
 func TestRetirementExcusesOnlyDeliveries(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	retired := p.deliver()
 	p.do(&chatcmd.RetireDeliveries{Feed: feed, Last: retired.Last, Until: p.State().At()})
 	kept, files := p.deliver(), map[string]string{}
@@ -462,7 +439,7 @@ func TestRetirementExcusesOnlyDeliveries(t *testing.T) {
 }
 
 func TestServerThatIgnoresLegalHoldsIsReported(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	p.deliver()
 	p.hold("A", event.HoldInfo{})
 	p.server.Intercept(func(w http.ResponseWriter, r *http.Request, serve http.HandlerFunc) {
@@ -476,7 +453,7 @@ func TestServerThatIgnoresLegalHoldsIsReported(t *testing.T) {
 }
 
 func TestBrokenFolderHoldsUpNoOther(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	p.deliver()
 	p.set("folder=new", "lock=6y")
 	p.deliver()
@@ -490,7 +467,7 @@ func TestBrokenFolderHoldsUpNoOther(t *testing.T) {
 }
 
 func TestReadBackFindsALegalHoldThatWasRemoved(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	p.deliver()
 	p.hold("A", event.HoldInfo{})
 	p.sync(p.holder("n1"))
@@ -507,7 +484,7 @@ func TestReadBackFindsALegalHoldThatWasRemoved(t *testing.T) {
 func TestHoldsSurviveFaults(t *testing.T) {
 	for seed := range uint64(suite.Size(4, 60)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			p, random := upgradedPool(t, &eml.Kind), rand.New(rand.NewPCG(seed, 0))
+			p, random := newPool(t, &eml.Kind), rand.New(rand.NewPCG(seed, 0))
 			var receipts []event.FeedReceipt
 			var periods []event.HoldInfo
 			for range 6 {

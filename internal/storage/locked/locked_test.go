@@ -78,7 +78,7 @@ func newPool(t *testing.T, kind *compliance.Kind) *pool {
 			return err
 		}}
 	p.takeOver()
-	p.do(&chat.RaiseFormat{Members: []event.NodeID{"n1", "n2"}})
+	w.RaiseFormat(event.NewestFormat)
 	sum := sha256.Sum256([]byte(plan))
 	p.alice(&chat.Join{Rooms: []event.RoomID{adaptertest.Lobby}})
 	p.alice(&chat.UploadFile{Room: adaptertest.Lobby, Size: uint64(len(plan)), SHA256: sum[:], Type: "text/plain", Extension: "txt"})

@@ -7,7 +7,7 @@ import (
 )
 
 func TestPeriodOfAHoldReachesMisdatedEvents(t *testing.T) {
-	p := upgradedPool(t, &jsonl.Kind)
+	p := newPool(t, &jsonl.Kind)
 	_, hold := p.deliverPeriod()
 	p.deliver()
 	period := holdPeriod{to: hold.To, misdated: p.world.Head()}

@@ -95,9 +95,6 @@ func (a *Archive) SealStopped(ctx context.Context, fd *chat.Feed, logger *slog.L
 // overlap cannot be verified.
 func (p *prover) besideStops(ctx context.Context, feed string) (receipts []*event.FeedReceipt, err error) {
 	s := p.State()
-	if !s.Uses(event.Format05) { // an earlier release may own the feed next
-		return nil, nil
-	}
 	var previous *event.FeedReceipt // unless it is among the receipts
 	stopped := false                // since the previous receipt
 	kinds := auditindex.Kinds(event.KindFeedReceipt, event.KindFeedPaused, event.KindFeedRemoved)

@@ -12,7 +12,7 @@ import (
 )
 
 func TestStoppedFeedGetsItsLastProof(t *testing.T) {
-	p := upgradedPool(t, &csv.Kind)
+	p := newPool(t, &csv.Kind)
 	for range nearby + 200 {
 		p.alice(&chat.Post{Room: adaptertest.Lobby, Text: "backlog"})
 	}

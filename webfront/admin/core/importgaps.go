@@ -14,8 +14,6 @@ type ByPerson struct {
 	People                       event.Tenures
 	Rooms                        []event.RoomID // empty: all
 	WithConversations, WithRooms bool
-	// InEarlierForm is set for an export in the form of 0.4, in which Slack's direct messages are ordinary rooms.
-	InEarlierForm bool
 }
 
 const (
@@ -24,9 +22,6 @@ const (
 	warnOfFormerParties = "direct messages that were imported before format 0.5 are left out for a person who got no " +
 		"role in them, such as a deactivated user, and never wrote there; look for the person in the names of the " +
 		"rooms that begin with \"Direct: \", and select those rooms separately, without naming people"
-	warnOfEarlierForm = "left out: what others wrote in direct messages that were imported from Slack. " +
-		"The export does not mention this gap, so tell its recipient. " +
-		"To include these messages, export without --earlier-form, or with version=4 in the API"
 	warnOfReactions = "left out: the imported reactions of these people to the messages of others, which are part of " +
 		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
@@ -46,15 +41,6 @@ func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) 
 	return hasImports, hasImportedRoom
 }
 
-// hasImportedConversation reports whether one of the people is party to a selected direct conversation from Slack.
-func (a *Server) hasImportedConversation(ctx context.Context, s *chat.State, q ByPerson) (bool, error) {
-	conversations, err := a.Recipients().Conversations(ctx, s, q.People)
-	return slices.ContainsFunc(conversations, func(id event.RoomID) bool {
-		room, _ := s.Room(id)
-		return room.Info.Direct == 0 && q.includesRoom(id)
-	}), err
-}
-
 // ImportedMessageWarnings says which imported messages a selection may miss.
 func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
 	if !q.WithConversations && !q.WithRooms {
@@ -66,10 +52,6 @@ func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q B
 	}
 	if q.WithRooms && hasImportedRoom {
 		warnings = append(warnings, warnOfFormerMembers)
-	}
-	if q.InEarlierForm {
-		found, err := a.hasImportedConversation(ctx, s, q)
-		warnings = append(warnings, warnIf(warnOfEarlierForm, found, err)...)
 	}
 	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)
 	return append(warnings, warnIf(warnOfFormerParties, found, err)...)

@@ -4,11 +4,9 @@ import (
 	"context"
 	"io"
 	"net/url"
-	"strconv"
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/admin/adminapi"
 )
 
 // RareTerms are terms for an eDiscovery export. They find only the messages with RareWord.
@@ -17,7 +15,7 @@ const RareTerms = RareWord + ` OR "side letter" OR (wire NEAR/5 offshore)`
 // TimeExport downloads an eDiscovery export of the whole pool as the console does, and returns how many seconds that
 // took. Empty terms export all messages.
 func TimeExport(ctx context.Context, api *apiclient.Client, terms string) (float64, error) {
-	query := url.Values{"version": {strconv.Itoa(adminapi.CaseVersion07)}}
+	query := url.Values{}
 	if terms != "" {
 		query.Set("filter", terms)
 	}

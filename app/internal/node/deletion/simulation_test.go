@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/compliance/retention"
+	"parley/internal/base/jobs"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
@@ -278,8 +279,9 @@ func simulate(t *testing.T, seed uint64) (purged int) {
 	s.furnish()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	go retention.Run(ctx, retention.Config{Pool: s, History: s.history, Now: s.clock, Every: time.Second,
-		Guard: s.guard.Check, Slowest: func() event.Offset { return s.State().Offset() }})
+	runner := jobs.Runner{Leads: s.IsLeader, MayDelete: s.guard.Check}
+	go runner.Run(ctx, retention.Job(retention.Config{Pool: s, History: s.history, Now: s.clock, Every: time.Second,
+		Guard: s.guard.Check, Slowest: func() event.Offset { return s.State().Offset() }}))
 	awaitPass := func() {
 		time.Sleep(time.Second)
 		synctest.Wait()

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -33,26 +32,17 @@ func (a *API) caseRoutes() []core.Route {
 			"which matches the user and the administrator of that name; default: everybody"},
 		core.WithConversations, core.WithRooms, caseOfHold,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
-			"counts its messages. A name must mean one room. It implies version 4"},
+			"counts its messages. A name must mean one room"},
 		{Name: "without_policy_matches", Kind: "boolean", Doc: "leave out content policies, their matches, blocked " +
-			"texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6"},
+			"texts, reviews, and the records of administrators that can name them"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
 	choice = append(choice, cullingParams...)
-	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
+	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf"},
 		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
 	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other rooms and people; " +
-		"such an export proves that nothing is missing only with version 5"}}
-	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
-		"the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify " +
-		"0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages " +
-		"for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that " +
-		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool " +
-		"writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need " +
-		"parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool " +
-		"writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, " +
-		"legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and " +
-		"groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file"}}
+		"the pool's index proves that nothing is missing"}}
+	version := []core.Param{{Name: "version", Values: []string{"3", "4", "5", "6", "7"}, Doc: newestFormatDoc + "7"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
 			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
@@ -87,9 +77,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err := a.readCulling(w, r, &q); err != nil {
 			return err
 		}
-		if err := a.chooseParticipants(r, &q); err != nil {
-			return err
-		}
+		chooseParticipants(&q)
 		if err := a.splitCaseLists(r.Context(), &q); err != nil {
 			return err
 		}
@@ -98,7 +86,6 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		}
 		core.AddWarnings(w, q.Notes)
 		q.Limits, q.LeftOut, q.HasMatches = new(event.Disclosure), new(adminapi.ReceivedLeftOut), new(bool)
-		q.RevealedKinds = new([]string)
 		q.Warn = func(warning string) { warnSender(w, r, warning) }
 		select {
 		case a.Rebuilds <- struct{}{}:
@@ -119,20 +106,8 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	if v.Err != nil {
 		return q, v.Err
 	}
-	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
-		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
-	}
 	q.WithoutMatches = v.Get("without_policy_matches") == "true"
-	if q.WithoutMatches && q.Version < adminapi.CaseVersion06 {
-		if v.Has("version") {
-			return q, chat.Refuse(chat.CodeInvalid, "an export without policy matches needs parley-verify 0.6: "+
-				"leave out --for-verifier and --earlier-form, or give version=6 in the API")
-		}
-		q.Version = adminapi.CaseVersion06
-	}
-	if q.Withhold = v.Values["withhold_room"]; len(q.Withhold) > 0 || q.Format == adminapi.CaseFormatRSMF {
-		q.Version = max(q.Version, adminapi.CaseVersion05)
-	}
+	q.Withhold = v.Values["withhold_room"]
 	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
 		return q, chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
 	}
@@ -149,9 +124,6 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 // caseWarnings says what a Prover has found that the exporter may not expect.
 func caseWarnings(q *adminapi.CaseQuery) []string {
 	warnings := q.LeftOut.Warnings("message")
-	if len(*q.RevealedKinds) > 0 {
-		warnings = append(warnings, revealedKindsWarning(q))
-	}
 	switch {
 	case !*q.HasMatches:
 		return warnings
@@ -164,26 +136,11 @@ func caseWarnings(q *adminapi.CaseQuery) []string {
 		"To leave them out, add --without-policy-matches, or without_policy_matches=true in the API")
 }
 
-// revealedKindsWarning says what an export reveals because it cannot have the format of 0.7.
-func revealedKindsWarning(q *adminapi.CaseQuery) string {
-	cure := "run `parley pool upgrade finish` and export again"
-	if q.Version < adminapi.CaseVersion07 {
-		cure = "export with parley 0.7 and without --for-verifier or --earlier-form, or give version=7 in the API"
-	}
-	return fmt.Sprintf("in this earlier format, the export can reveal secret or withheld rooms, information barriers, "+
-		"legal holds or supervision, by events of these kinds: %s. Read them before you hand it over, or %s",
-		strings.Join(*q.RevealedKinds, ", "), cure)
-}
-
-// zipVersion is the lowest CaseQuery.Version of zip files. Only verifiers that know it can read them.
-const zipVersion = 2
-
 func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
 	counter, ok := p.(caseCounter)
 	if !ok {
 		return chat.Refuse(chat.CodeUnavailable, "this node cannot count cases; ask another one")
 	}
-	q.Version = max(q.Version, zipVersion)
 	var warnings []string
 	q.Warn = func(warning string) { warnings = append(warnings, warning) }
 	n, err := counter.Count(r.Context(), q)
@@ -200,7 +157,7 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 }
 
 func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
-	q.Page, q.Version = true, max(q.Version, zipVersion)
+	q.Page = true
 	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
 	z := a.newProofZip(w, r, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	export := &caseExport{api: a, request: r, query: &q}
@@ -306,7 +263,7 @@ func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 	}
 	if err == nil {
 		err = s.Add(adminapi.FeedFile{Ended: true, Later: lacks.Later, Newer: lacks.Newer, Unshown: lacks.Unshown,
-			Vouched: lacks.Vouched, LacksGuestList: lacks.GuestList})
+			Vouched: lacks.Vouched})
 	}
 	return s.End(err)
 }

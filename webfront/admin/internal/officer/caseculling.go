@@ -9,17 +9,16 @@ import (
 	"unicode/utf8"
 
 	"parley/internal/admin/adminapi"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/core"
 )
 
 var cullingParams = []core.Param{
 	{Name: "filter", Doc: "terms, as in the compliance search. The export produces the hits, their threads and the " +
-		"messages around them, and lists the other messages without their texts. It needs parley-verify 0.7"},
+		"messages around them, and lists the other messages without their texts"},
 	{Name: "around", Kind: "integer", Doc: "with filter: how many messages on either side of a hit; default 10"},
 	{Name: "withhold_message", Many: true, Doc: "ROOM/ID=REASON: a message to leave out with its versions, files " +
-		"and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7"},
+		"and quotations; privilege-log.csv has the reason"},
 }
 
 // readCulling adds the terms and the withheld messages of a request to a query.
@@ -53,15 +52,6 @@ func (a *API) readCulling(w http.ResponseWriter, r *http.Request, q *adminapi.Ca
 	if !q.Culls() {
 		return nil
 	}
-	if v.Has("version") && q.Version < adminapi.CaseVersion07 {
-		return chat.Refuse(chat.CodeInvalid, "an export by terms or with withheld messages needs parley-verify 0.7: "+
-			"leave out --for-verifier and --earlier-form, or give version=7 in the API")
-	}
-	if !a.Pool.State().Uses(event.Format07) {
-		return chat.Refuse(chat.CodeConflict, "an export by terms or with withheld messages needs the format of "+
-			"version 0.7: finish the upgrade with `parley pool upgrade finish`")
-	}
-	q.Version = max(q.Version, adminapi.CaseVersion07)
 	q.WithoutMatches = true // a match has words of its message
 	if q.Filter != "" {
 		q.Terms, err = a.compileCaseTerms(w, r, q.Filter)

@@ -22,9 +22,6 @@ func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, h
 		return r, holdMarks{}, nil
 	}
 	d := a.Desk()
-	if err := d.State.CheckFormat(&event.HoldExported{}); err != nil {
-		return nil, holdMarks{}, err
-	}
 	hold, err := core.ActiveHold(d.State, r.URL.Query().Get(caseOfHold.Name))
 	if err != nil {
 		return nil, holdMarks{}, err

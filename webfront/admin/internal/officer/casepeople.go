@@ -63,14 +63,7 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 			return err
 		}
 	}
-	if q.WithConversations || len(q.Groups) > 0 {
-		q.Version = max(q.Version, adminapi.CaseVersionCustodians)
-	}
-	if q.WithRooms {
-		q.Version = max(q.Version, adminapi.CaseVersion05)
-	}
-	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms,
-		InEarlierForm: q.Version < adminapi.CaseVersion05}
+	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms}
 	for _, name := range q.People {
 		if who, err := objects.Author(state, name); err == nil {
 			selection.People = append(selection.People, state.People().Find(who)...)

@@ -222,9 +222,8 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 		if i.Adapter == "csv" && !exists { // the receiver of an existing feed may rely on its cells
 			all["guard"] = "true"
 		}
-		addFeedDefaults(all, *c.Options, i.Adapter, &fd, s.Uses(event.Format05), a.FeedOps.Mailbox)
+		addFeedDefaults(all, *c.Options, i.Adapter, &fd, a.FeedOps.Mailbox)
 		maps.Copy(all, *c.Options)
-		dropImpliedForm(all, i.Adapter, s.Uses(event.Format05))
 		i.Options = nil
 		for _, n := range slices.Sorted(maps.Keys(all)) {
 			if all[n] != "" {

@@ -95,7 +95,7 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 		return err
 	}
 	ctx, z := r.Context(), a.newProofZip(w, r, feed+"-proof.zip")
-	proven, err := prover.Prove(ctx, feed, from, to, 0, 0, true)
+	proven, err := prover.Prove(ctx, feed, from, to, 0, 0)
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,6 @@ func proofInto(z *download.Zip, proven *adminapi.FeedProof) (*proof.Proof, error
 	if err := json.Unmarshal(proven.Proof, p); err != nil {
 		return nil, err
 	}
-	p.Format = cmp.Or(proven.Format, p.Format)
 	b, err := p.Encode()
 	if err := cmp.Or(err, z.Piece(proof.FileProof, b), z.Piece(proof.FileCheckpoint, []byte(proven.Checkpoint))); err != nil || proven.Keys == nil {
 		return p, err

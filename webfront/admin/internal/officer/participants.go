@@ -3,8 +3,6 @@ package officer
 import (
 	"cmp"
 	"maps"
-	"net/http"
-	"path"
 	"slices"
 
 	"parley/internal/admin/adminapi"
@@ -20,7 +18,7 @@ const mailboxRate = "20"
 // like given options, so that replays and proofs know them. A feed that exists keeps its form until it is switched.
 // mailboxOf is FeedOps.Mailbox.
 func addFeedDefaults(
-	options, given map[string]string, adapter string, before *chat.Feed, upgraded bool, mailboxOf func(string) string,
+	options, given map[string]string, adapter string, before *chat.Feed, mailboxOf func(string) string,
 ) {
 	recipients, isNew := adminapi.RecipientOptions(adapter), before.Info.Adapter == ""
 	if recipients == nil {
@@ -31,7 +29,7 @@ func addFeedDefaults(
 	form, chosen := given[adminapi.OptionParticipants]
 	switched := !named && form == adminapi.ByRecipients
 	resumed := named && before.Removed // it is set again, with only the given options
-	if switched || !chosen && (isNew && upgraded || resumed) {
+	if switched || !chosen && (isNew || resumed) {
 		addMissing(options, recipients)
 	}
 	if adapter != "smtp" || mailboxOf == nil || !isNew && !switched && !resumed {
@@ -39,17 +37,9 @@ func addFeedDefaults(
 	}
 	if mailbox := mailboxOf(cmp.Or(given["server"], options["server"])); mailbox != "" {
 		addMissing(options, map[string]string{"from": mailbox})
-		if upgraded && (isNew || resumed) { // a running feed must not fall behind by it
+		if isNew || resumed { // a running feed must not fall behind by it
 			addMissing(options, map[string]string{"rate": mailboxRate})
 		}
-	}
-}
-
-// dropImpliedForm removes participants=sessions in a pool whose format cannot store the option. Feeds have that form
-// there anyway, and scripts give the option to keep it.
-func dropImpliedForm(options map[string]string, adapter string, upgraded bool) {
-	if !upgraded && adminapi.RecipientOptions(adapter) != nil && options[adminapi.OptionParticipants] == "sessions" {
-		delete(options, adminapi.OptionParticipants)
 	}
 }
 
@@ -59,19 +49,9 @@ func addMissing(options, defaults map[string]string) {
 	maps.Copy(options, given)
 }
 
-// chooseParticipants gives an export the form with recipients, if its format has one and the receiver can check it.
-func (a *API) chooseParticipants(r *http.Request, q *adminapi.CaseQuery) error {
-	recipients, upgraded := adminapi.RecipientOptions(q.Format), a.Pool.State().Uses(event.Format05)
-	form, chosen := q.Options[adminapi.OptionParticipants]
-	canCheck := q.Version >= adminapi.CaseVersion05 || path.Base(r.URL.Path) == "zip" && !r.URL.Query().Has("version")
-	switch {
-	case recipients == nil, chosen && form != adminapi.ByRecipients, !chosen && !(upgraded && canCheck):
-		return nil
-	case !upgraded:
-		return chat.Refuse(chat.CodeConflict, "the option participants=recipients needs the format of version 0.5: "+
-			"leave it out, or finish the upgrade with `parley pool upgrade finish`")
+// chooseParticipants gives an export the form with recipients, if its format has one and no other form was chosen.
+func chooseParticipants(q *adminapi.CaseQuery) {
+	if form, chosen := q.Options[adminapi.OptionParticipants]; !chosen || form == adminapi.ByRecipients {
+		addMissing(q.Options, adminapi.RecipientOptions(q.Format))
 	}
-	addMissing(q.Options, recipients)
-	q.Version = max(q.Version, adminapi.CaseVersion05)
-	return nil
 }

@@ -19,16 +19,13 @@ func TestFeedDefaults(t *testing.T) {
 	for name, c := range map[string]struct {
 		adapter     string
 		before      chat.Feed
-		notUpgraded bool
 		given, want options
 	}{
 		"new":             {adapter: "eml", want: options{"participants": "recipients"}},
 		"new actiance":    {adapter: "actiance", want: options{"participants": "recipients", "files": "true"}},
 		"another adapter": {adapter: "csv"},
 		"earlier form":    {adapter: "actiance", given: options{"participants": "sessions"}},
-		"during an upgrade": {adapter: "smtp", notUpgraded: true, given: options{"server": "exchange"},
-			want: options{"from": journal}},
-		"relay": {adapter: "smtp", given: options{"server": "relay"}, want: options{"participants": "recipients"}},
+		"relay":           {adapter: "smtp", given: options{"server": "relay"}, want: options{"participants": "recipients"}},
 		"signs in": {adapter: "smtp", given: options{"server": "exchange"},
 			want: options{"participants": "recipients", "from": journal, "rate": "20"}},
 		"another change": {adapter: "smtp", before: existing(false), given: options{"server": "exchange"}},
@@ -40,27 +37,9 @@ func TestFeedDefaults(t *testing.T) {
 			want: options{"participants": "recipients"}},
 	} {
 		got := options{}
-		addFeedDefaults(got, c.given, c.adapter, &c.before, !c.notUpgraded, mailbox)
+		addFeedDefaults(got, c.given, c.adapter, &c.before, mailbox)
 		if !maps.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
-		}
-	}
-}
-
-func TestEarlierFormDuringUpgrade(t *testing.T) {
-	for _, c := range []struct {
-		adapter, form  string
-		upgraded, kept bool
-	}{
-		{"eml", "sessions", false, false},
-		{"eml", "sessions", true, true},
-		{"eml", "recipients", false, true},
-		{"own", "sessions", false, true},
-	} {
-		options := map[string]string{"participants": c.form}
-		dropImpliedForm(options, c.adapter, c.upgraded)
-		if kept := len(options) == 1; kept != c.kept {
-			t.Errorf("%+v: the options are %v", c, options)
 		}
 	}
 }

@@ -11,6 +11,10 @@ import (
 	"parley/webfront/admin/core"
 )
 
+// newestFormatDoc begins the description of each parameter that chose a format in release 0.7. Programs still send
+// them, because a node of that release writes its oldest format by default.
+const newestFormatDoc = "has no effect: the answer always has the newest format. For the same from a node of 0.7, give "
+
 func (a *API) proofRoutes() []core.Route {
 	from := core.Param{Name: "from", Kind: "integer", Doc: "first event offset"}
 	to := core.Param{Name: "to", Kind: "integer", Doc: "last event offset"}
@@ -20,7 +24,7 @@ func (a *API) proofRoutes() []core.Route {
 			Summary: "Signed size and Merkle root of the log; keep it to prove later that the log continues it"},
 		{Method: "GET", Path: "/feeds/{feed}/proof", Right: roles.FeedProve, Recorded: true, Out: adminapi.FeedProof{}, Handle: a.proving(a.proveFeed),
 			Params: []core.Param{from, to, since, {Name: "size", Kind: "integer", Doc: "size of the checkpoint to use, which the caller has; default: a new one"},
-				{Name: "texts", Kind: "boolean", Doc: "a proof in the second format, which needs the texts of the feed too"}},
+				{Name: "texts", Values: []string{"true"}, Doc: newestFormatDoc + "true"}},
 			Summary: "Proof for the files of a feed; the range is extended to whole files"},
 		{Method: "GET", Path: "/feeds/{feed}/texts", Right: roles.FeedProve, Recorded: true, Lines: true, Handle: a.proving(a.proofTexts),
 			Params:  []core.Param{from, to, {Name: "end", Kind: "integer", Doc: "offset of the last receipt, as in proof.json"}, {Name: "size", Kind: "integer", Doc: "size of the checkpoint"}},
@@ -83,7 +87,7 @@ func (a *API) proveFeed(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if err := a.RecordPolled(r, event.Disclosure{Name: feed}); err != nil {
 		return err
 	}
-	proven, err := p.Prove(r.Context(), feed, from, to, since, size, v.Get("texts") == "true")
+	proven, err := p.Prove(r.Context(), feed, from, to, since, size)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 type supervisionProver interface {
 	// ProveSupervision is like Prover.Case. The pieces of each file follow each other.
 	ProveSupervision(ctx context.Context, name string, period event.Period, earlier int64,
-		cover bool, begin func() error, write func(name string, piece []byte) error) error
+		begin func() error, write func(name string, piece []byte) error) error
 }
 
 func (a *API) supervisionProofRoutes() []core.Route {
@@ -51,6 +51,5 @@ func (a *API) proveSupervision(w http.ResponseWriter, r *http.Request, p adminap
 	name := r.PathValue("supervision")
 	zip := a.newProofZip(w, r, a.Now().UTC().Format("supervision-2006-01-02-150405.zip"))
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Name: name}) }
-	cover := query.Get("cover") == "true"
-	return a.endZip(r, zip, prover.ProveSupervision(r.Context(), name, period, earlier, cover, begin, zip.Piece))
+	return a.endZip(r, zip, prover.ProveSupervision(r.Context(), name, period, earlier, begin, zip.Piece))
 }

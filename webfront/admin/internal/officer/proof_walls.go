@@ -3,7 +3,6 @@ package officer
 import (
 	"context"
 	"net/http"
-	"strconv"
 
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
@@ -15,12 +14,12 @@ import (
 // wallProver is a Prover that can prove walls.
 type wallProver interface {
 	// ProveWall is like Prover.Case. The pieces of each file follow each other.
-	ProveWall(ctx context.Context, wall string, period event.Period, earlier int64, version int,
-		cover bool, begin func() error, write func(name string, piece []byte) error) error
+	ProveWall(ctx context.Context, wall string, period event.Period, earlier int64, short bool,
+		begin func() error, write func(name string, piece []byte) error) error
 }
 
-var coverParam = core.Param{Name: "cover", Kind: "boolean",
-	Doc: "print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6"}
+// coverParam also accepts false, which the command of 0.7 sends with --for-verifier 0.5.
+var coverParam = core.Param{Name: "cover", Kind: "boolean", Doc: newestFormatDoc + "true"}
 
 func (a *API) wallProofRoutes() []core.Route {
 	return []core.Route{{Method: "GET", Path: "/walls/{wall}/proof", Right: roles.WallRead, Recorded: true, Zip: true, Handle: a.proving(a.proveWall),
@@ -29,11 +28,9 @@ func (a *API) wallProofRoutes() []core.Route {
 			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the barrier"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
 			coverParam,
-			{Name: "version", Values: []string{"1", "2", "3"},
-				Doc: "of the report; use 3. 2 lacks indirect access and refused attempts, and is for release 0.4. " +
-					"The default, 1, lacks all lists for examiners, and is for release 0.3"},
+			{Name: "version", Values: []string{"3"}, Doc: newestFormatDoc + "3"},
 			{Name: "short", Kind: "boolean", Doc: "with since: of the time before the period, include only what " +
-				"decides who may read which room. It implies version 3, and needs parley-verify 0.5"}},
+				"decides who may read which room"}},
 		Summary: "A signed report on whether an information barrier held, also a removed one, as one zip file " +
 			"for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
 }
@@ -54,14 +51,7 @@ func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	}
 	defer done()
 	z := a.newProofZip(w, r, a.Now().UTC().Format("wall-2006-01-02-150405.zip"))
-	name, version := r.PathValue("wall"), 1
-	if asked, err := strconv.Atoi(v.Get("version")); err == nil {
-		version = asked
-	}
-	if v.Get("short") == "true" {
-		version = adminapi.WallVersionShort
-	}
+	name, short := r.PathValue("wall"), v.Get("short") == "true"
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Details: true, Name: name}) }
-	cover := v.Get("cover") == "true"
-	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, version, cover, begin, z.Piece))
+	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, short, begin, z.Piece))
 }
