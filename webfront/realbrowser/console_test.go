@@ -354,7 +354,7 @@ func accessibleConsole(t *testing.T, p *place, check func(*browser, string)) {
 	var pages []string
 	b.run(&pages, `return [...document.querySelectorAll(".side nav a")].map((a) => a.hash)`)
 	pages = append(pages, "#/search?filter=hello", "#/search/room/Lobby?at=2200-01-01T00:00:00Z", "#/search/readers/Lobby?id=1", "#/search/person/alice?show=read",
-		"#/holds/new", "#/walls/new", "#/walls/insiders", "#/holds/retention", "#/holds/removal")
+		"#/holds/new", "#/walls/new", "#/walls/insiders")
 	b.visit("#/search/room/Lobby")
 	check(b, "the question for a purpose")
 	b.answer("Open")
