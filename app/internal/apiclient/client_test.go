@@ -28,10 +28,9 @@ import (
 
 // site is the directory of a pool, with servers that use its certificates.
 type site struct {
-	t    *testing.T
-	dir  *pooldir.Pool
-	pool *admintest.Pool
-	api  http.Handler
+	t   *testing.T
+	dir *pooldir.Pool
+	api http.Handler
 }
 
 func newSite(t *testing.T) *site {
@@ -50,7 +49,7 @@ func newSite(t *testing.T) *site {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &site{t, p, pool, api}
+	return &site{t, p, api}
 }
 
 // serve starts a server with the certificate of n1 and returns its address.

@@ -104,12 +104,6 @@ func explainUnknown(host string, p *adminapi.Problem) error {
 		"see 'parley manual operate/upgrade'", host, unknown)
 }
 
-// IsUnknownParameter reports whether a node has refused a request because it does not know a parameter.
-func IsUnknownParameter(err error, name string) bool {
-	p, ok := errors.AsType[*adminapi.Problem](err)
-	return ok && p.Cause == chat.CauseUnknownParameter && p.Subject == name
-}
-
 func (c *Client) classify(base string, err error) error {
 	if cert, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
 		return fmt.Errorf("%s: %w: %v; %s", base, ErrUntrusted, cert.Err, c.adviceOnCertificate(cert.Err))
