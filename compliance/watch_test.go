@@ -195,7 +195,8 @@ func TestWatchEarlierDirectory(t *testing.T) {
 
 	list, run := receiptsOf(t, l)
 	projectionstest.Wait(t, run, l.Head().Offset)
-	if dirs, err := compliance.DeliveredDirs(list, "n1"); err != nil || fmt.Sprint(dirs) != fmt.Sprint(map[string][]string{"arc": {old, present}, "gone": {old}}) {
+	dirs, err := compliance.DeliveredDirs(list, "n1")
+	if err != nil || fmt.Sprint(dirs) != fmt.Sprint(map[string][]string{"arc": {old, present}, "gone": {old}}) {
 		t.Errorf("%v %v", dirs, err)
 	}
 	w := newWatch(list)

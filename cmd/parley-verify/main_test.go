@@ -29,9 +29,11 @@ func linesFor(r *proof.Report) string {
 // Proofs of every released format stay valid. v1 is from a sandbox that ran for some seconds.
 func TestGolden(t *testing.T) {
 	code, out, errs := verify("--key", "testdata/v1.vkey", "--since", "testdata/v1.since", "testdata/v1")
-	if code != 0 || !strings.HasPrefix(out, "proven in part: feed lyncxml, events 1 to 24. ") || !strings.Contains(out, `"Lobby": 4 events, 1 messages`) ||
+	if code != 0 || !strings.HasPrefix(out, "proven in part: feed lyncxml, events 1 to 24. ") ||
+		!strings.Contains(out, `"Lobby": 4 events, 1 messages`) ||
 		!strings.HasSuffix(out, "the checkpoint continues the earlier one\n") || errs != "" ||
-		!strings.Contains(out, "not compared: the contents of the files") || strings.Contains(out, "Nothing is missing") {
+		!strings.Contains(out, "not compared: the contents of the files") ||
+		strings.Contains(out, "Nothing is missing") {
 		t.Errorf("%d\n%s%s", code, out, errs)
 	}
 	if code, out, _ := verify("--quiet", "--key", "testdata/v1.vkey", "testdata/v1"); code != 0 || out != "" {
@@ -144,7 +146,8 @@ func TestUsage(t *testing.T) {
 func TestGoldenRotated(t *testing.T) {
 	args := []string{"--witness-key", "testdata/v2.witness.vkey", "--since", "testdata/v2.since", "testdata/v2"}
 	code, out, errs := verify(append([]string{"--key", "testdata/v2.vkey"}, args...)...)
-	for _, s := range []string{"proven in part: feed lyncxml, events 1 to 26. ", "\nkey revoked: ", "a later key of the pool than the one that was given\n", "\nalso signed by witness.example/w1\n"} {
+	for _, s := range []string{"proven in part: feed lyncxml, events 1 to 26. ", "\nkey revoked: ",
+		"a later key of the pool than the one that was given\n", "\nalso signed by witness.example/w1\n"} {
 		if code != 0 || !strings.Contains(out, s) || errs != "" {
 			t.Errorf("no %q: %d\n%s%s", s, code, out, errs)
 		}
@@ -234,7 +237,8 @@ func TestUnshared(t *testing.T) {
 		"because they belong to other rooms: 3.":                      {Foreign: 3},
 		"because they were deleted on the server: 1.":                 {Files: 4, Removed: 1},
 	} {
-		if v := linesFor(&proof.Report{Case: new(proof.Case), Said: proof.Said{Compared: true, Shared: shared}}); !strings.Contains(v, want) {
+		v := linesFor(&proof.Report{Case: new(proof.Case), Said: proof.Said{Compared: true, Shared: shared}})
+		if !strings.Contains(v, want) {
 			t.Errorf("no %q: %s", want, v)
 		}
 	}

@@ -34,7 +34,9 @@ func revealed(r *proof.Report) string {
 		out += "; the topics of the rooms that the files describe"
 	}
 	if r.Unsalted > 0 {
-		out += fmt.Sprintf(". %d events in this directory are from before format 0.3: they have names, topics and reasons as plain text, and hashes that confirm a guess of a message, also of an erased one", r.Unsalted)
+		out += fmt.Sprintf(". %d events in this directory are from before format 0.3: "+
+			"they have names, topics and reasons as plain text, and hashes that confirm a guess of a message, "+
+			"also of an erased one", r.Unsalted)
 	}
 	return out
 }
@@ -49,7 +51,8 @@ func printRecord(w io.Writer, r *proof.Report, options proofcheck.Options) {
 	if r.Case != nil && r.Case.Page != "" { // the page has the rest
 		fmt.Fprintln(w, "the page says what the events say")
 		fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), r.Said.Messages)
-		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n", r.Said.Shared.Files, r.Said.Shared.Bytes)
+		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n",
+			r.Said.Shared.Files, r.Said.Shared.Bytes)
 		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
 	} else if r.Wall == nil && r.Supervision == nil {
 		details(w, r)
@@ -72,7 +75,8 @@ func printRecord(w io.Writer, r *proof.Report, options proofcheck.Options) {
 			"`parley wall prove` lists them from release 0.5 on")
 	}
 	if r.Ignored > 0 {
-		fmt.Fprintf(w, "not checked: %d files or folders of macOS or Windows, such as .DS_Store and Thumbs.db\n", r.Ignored)
+		fmt.Fprintf(w, "not checked: %d files or folders of macOS or Windows, such as .DS_Store and Thumbs.db\n",
+			r.Ignored)
 	}
 	fmt.Fprintf(w, "checkpoint: %s, %d events, root %s\n", r.Checkpoint.Origin, r.Checkpoint.Size, r.Checkpoint.Root)
 	for _, x := range r.Rotations {
@@ -82,11 +86,13 @@ func printRecord(w io.Writer, r *proof.Report, options proofcheck.Options) {
 		}
 		fmt.Fprintf(w, "key replaced: %s by %s%s (event %d)%s\n", x.Old, x.New, by, x.Offset, why(x.Reason))
 		if x.RevokedFrom > 0 {
-			fmt.Fprintf(w, "key revoked: %s from event %d on. A thief of that key can also replace it: get the current key from the pool, and check with it\n", x.Old, x.RevokedFrom)
+			fmt.Fprintf(w, "key revoked: %s from event %d on. A thief of that key can also replace it: "+
+				"get the current key from the pool, and check with it\n", x.Old, x.RevokedFrom)
 		}
 	}
 	if r.Followed {
-		fmt.Fprintf(w, "signed with %s, a later key of the pool than the one that was given\n", r.Rotations[len(r.Rotations)-1].New)
+		fmt.Fprintf(w, "signed with %s, a later key of the pool than the one that was given\n",
+			r.Rotations[len(r.Rotations)-1].New)
 	}
 	if options.Since != nil {
 		fmt.Fprintln(w, "the checkpoint continues the earlier one")
@@ -108,7 +114,9 @@ func details(w io.Writer, r *proof.Report) {
 	}
 	fmt.Fprintf(w, "files: %d with %d bytes%s\n", r.Files, r.Bytes, delivered)
 	if r.LockedUntil != 0 {
-		fmt.Fprintf(w, "locked: until %s or later, as the receipts say. Only the bucket can show the locks themselves\n", r.LockedUntil.UTC().Format(time.DateOnly))
+		fmt.Fprintf(w, "locked: until %s or later, as the receipts say. "+
+			"Only the bucket can show the locks themselves\n",
+			r.LockedUntil.UTC().Format(time.DateOnly))
 	}
 	said, least := &r.Said, ""
 	if r.Proofs > 1 {
@@ -117,10 +125,12 @@ func details(w io.Writer, r *proof.Report) {
 	if said.Compared {
 		fmt.Fprintf(w, "people: %s%d\n", least, said.People)
 		if x := said.LeftOut; x.Events > 0 {
-			fmt.Fprintf(w, "left out by the filter: %d events, among them %d messages in %s%d rooms\n", x.Events, x.Messages, least, x.Rooms)
+			fmt.Fprintf(w, "left out by the filter: %d events, among them %d messages in %s%d rooms\n",
+				x.Events, x.Messages, least, x.Rooms)
 		}
 	} else {
-		fmt.Fprintln(w, "not compared: the contents of the files. This proof has the first format, without texts. It shows that the files are those that were delivered, "+
+		fmt.Fprintln(w, "not compared: the contents of the files. This proof has the first format, without texts. "+
+			"It shows that the files are those that were delivered, "+
 			"but not that they have every message, nor whether the feed had a filter")
 	}
 	if x := said.Shared; x.Files > 0 {
@@ -136,7 +146,8 @@ func details(w io.Writer, r *proof.Report) {
 		fmt.Fprintf(w, "files that users shared and that were removed before the delivery: %d\n", n)
 	}
 	for _, x := range r.Refused {
-		fmt.Fprintf(w, "refused by the mail server: %s: %s (event %d)\n", plain.Line(x.Name), plain.Line(x.Reason), x.Receipt)
+		fmt.Fprintf(w, "refused by the mail server: %s: %s (event %d)\n",
+			plain.Line(x.Name), plain.Line(x.Reason), x.Receipt)
 	}
 	fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), posts)
 	for _, m := range r.Rooms {
@@ -147,10 +158,12 @@ func details(w io.Writer, r *proof.Report) {
 		fmt.Fprintf(w, "  %s%s: %d events, %d messages\n", m.ID, name, m.Events, m.Posts)
 	}
 	if said.Erased > 0 {
-		fmt.Fprintf(w, "erased before the files were written: the texts of %d messages. The files do not have them\n", said.Erased)
+		fmt.Fprintf(w, "erased before the files were written: the texts of %d messages. The files do not have them\n",
+			said.Erased)
 	}
 	if said.Lost > 0 {
-		fmt.Fprintf(w, "erased after the delivery: the texts of %d messages. The files have them as they were delivered, but whether they are as posted cannot be shown\n", said.Lost)
+		fmt.Fprintf(w, "erased after the delivery: the texts of %d messages. "+
+			"The files have them as they were delivered, but whether they are as posted cannot be shown\n", said.Lost)
 	}
 	if r.Case != nil || said.LeftOut.Events > 0 {
 		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
@@ -173,6 +186,7 @@ func details(w io.Writer, r *proof.Report) {
 		if x.Sealed {
 			what += " but those that legal holds or a shortest retention may keep"
 		}
-		fmt.Fprintf(w, "texts erased: room %s, messages %s, by %s at %s (event %d)\n", x.Room, what, x.By, x.At, x.Offset)
+		fmt.Fprintf(w, "texts erased: room %s, messages %s, by %s at %s (event %d)\n",
+			x.Room, what, x.By, x.At, x.Offset)
 	}
 }

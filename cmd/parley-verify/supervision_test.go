@@ -22,7 +22,8 @@ func TestReportOfASupervision(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{complete}, 0, `^COMPLETE: supervision (?s:.*)\nproven in part: .*\ngap: (?s:.*)\ncheckpoint: contoso.test, .*\n$`},
+		{[]string{complete}, 0,
+			`^COMPLETE: supervision (?s:.*)\nproven in part: .*\ngap: (?s:.*)\ncheckpoint: contoso.test, .*\n$`},
 		{[]string{"--quiet", "--from", "2026-03-03", "--to", "2026-03-04", complete}, 0, `^$`},
 		{[]string{"--to", "2026-03-31", complete}, 1, `^proof.json: is about the supervision .* cover 2026-03-31\n$`},
 		{[]string{"--complete", complete}, 1, `^supervision: Period 4 is open .* 31 messages`},

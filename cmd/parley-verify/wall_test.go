@@ -14,12 +14,14 @@ func TestProofOfAWall(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{held}, 0, `^proven: .* barrier held(?s:.*)\n\nHELD: wall "Deals"(?s:.*)approved by admin:oscar(?s:.*)\ncheckpoint: contoso.test, \d+ events, root \S+\n$`},
+		{[]string{held}, 0, `^proven: .* barrier held(?s:.*)\n\nHELD: wall "Deals"(?s:.*)` +
+			`approved by admin:oscar(?s:.*)\ncheckpoint: contoso.test, \d+ events, root \S+\n$`},
 		{[]string{"--quiet", "--complete", "--from", "2026-03-03", "--to", "2026-03-03", held}, 0, `^$`},
 		{[]string{"--from", "2026-03-02", held}, 1, `^proof.json: is about the wall from 2026-03-02T09:34.* does not cover 2026-03-02\n$`},
 		{[]string{"--to", "2026-03-04", held}, 1, `does not cover 2026-03-04\n$`},
 		{[]string{"--from", "1", held}, 1, `does not cover 1\n$`},
-		{[]string{restored}, 0, `^proven in part: .*The remaining records show(?s:.*)\ngap: (?s:.*)\n\nHELD(?s:.*)\nNOT COVERED: from 2026-03-04 09:48`},
+		{[]string{restored}, 0, `^proven in part: .*The remaining records show(?s:.*)\ngap: (?s:.*)` +
+			`\n\nHELD(?s:.*)\nNOT COVERED: from 2026-03-04 09:48`},
 		{[]string{"--complete", restored}, 1, `^wall: the pool was restored or recovered, and any events from 2026-03-04T09:48.* to 2026-03-04T10:48`},
 		{[]string{breached}, 1, `^entries: the wall did not hold; breaches: 1\n\nNOT HELD(?s:.*)room "Town hall": bea@contoso.test \(side B\) read the history, and it is frozen\n`},
 		{[]string{"--quiet", breached}, 1, `^entries: the wall did not hold; breaches: 1\n$`},
@@ -47,7 +49,8 @@ func TestPeriodThatBeginsBeforeTheWall(t *testing.T) {
 // The zip file has the format parley-wall/2 and the story of TestReportWithEveryFinding in compliance/proof. All later
 // versions must write the same report from it.
 func TestProofOfAWallWithFindings(t *testing.T) {
-	want := regexp.MustCompile(`^proven: .* barrier held(?s:.*)\nTO REVIEW: (?s:.*)\(had left side A\)(?s:.*): perhaps `)
+	want := regexp.MustCompile(`^proven: .* barrier held(?s:.*)\nTO REVIEW: ` +
+		`(?s:.*)\(had left side A\)(?s:.*): perhaps `)
 	code, out, errs := verify("--key", "testdata/wall1.vkey", "testdata/wall2.zip")
 	if code != 0 || !want.MatchString(out) {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)

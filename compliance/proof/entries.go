@@ -180,7 +180,7 @@ func (v *verifier) meet(e *event.Head) {
 	v.opened.first(e)
 	if x, ok := e.Event.(*event.FeedRetired); ok && v.proof.Case == nil {
 		if r := v.report; x.Feed == r.Feed && x.Last > r.Retired.Last {
-			r.Retired = Retirement{*x, e.Offset, e.At, e.By}
+			r.Retired = Retirement{*x, e.At, e.By}
 		}
 	}
 	if !e.Salted {

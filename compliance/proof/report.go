@@ -121,9 +121,8 @@ type Refused struct {
 // Retirement is an administrator's decision that the oldest files of a feed may be deleted.
 type Retirement struct {
 	event.FeedRetired
-	Offset event.Offset
-	At     event.Time
-	By     event.Principal
+	At event.Time
+	By event.Principal
 }
 
 // Finding is a part that is not proven.

@@ -160,7 +160,8 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
-		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
+		about: proof.Case{Rooms: c.Rooms, People: c.People, During: c.During,
+			Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
 	w.about.WithoutMatches = asked.WithoutMatches
 	if c.WithPage {

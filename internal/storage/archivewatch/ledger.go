@@ -155,9 +155,6 @@ func (l *ledger) expand(list *knownFile, content []byte) error {
 	return nil
 }
 
-// Directories returns the directories that the audit log names for the feed, in their order, as of the last look.
-func (w *Watch) Directories() []string { return w.ledger.dirs }
-
 // Lacking returns the deliveries to any directory whose receipts name a file that dir lacks, without retired ones.
 func Lacking(list *receipts.Receipts, feed, dir string, retired event.Offset) (lacking []Delivery, err error) {
 	l := newLedger(list, feed)
