@@ -53,7 +53,7 @@ func (w *world) checkFileIsFlagged(id string) {
 	}
 	if !has("/log/events?kind=content_matched") {
 		w.report(filePolicyOracle, fileIsNotFlagged, "%s", id)
-	} else if !has("/messages/page?all_texts=true&file_contents=true&filter=" + policyTerm) {
+	} else if !has("/messages/page?" + w.allTexts() + "file_contents=true&filter=" + policyTerm) {
 		w.report(filePolicyOracle, searchMissesFile, "%s", id)
 	}
 }

@@ -81,6 +81,9 @@ func (w *world) ifPrevious(parameters string) string {
 	return parameters
 }
 
+// allTexts is ifPrevious for a compliance search that must also find what is no message.
+func (w *world) allTexts() string { return w.ifPrevious("all_texts=true&") }
+
 func tryCanary(w *world) {
 	backup := filepath.Join(w.t.TempDir(), "backup")
 	w.awaitBackgroundWork()

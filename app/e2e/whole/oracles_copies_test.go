@@ -67,7 +67,7 @@ func (w *world) answers(offset uint64) map[string]string {
 			}
 		}
 	}
-	complianceSearch := "/messages?filter=" + commonWord
+	complianceSearch := "/messages?" + w.allTexts() + "filter=" + commonWord
 	auditLog := fmt.Sprint("/log/events?to=", offset)
 	for _, path := range []string{complianceSearch, auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text

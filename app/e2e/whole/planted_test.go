@@ -164,8 +164,8 @@ var plantedBugs = append([]plantedBug{
 	{cullingOracle, "an export has a word of a message that it withholds",
 		"post#1 post#2 post#3 post#4 post#5", planted.Bug{
 			Name: "an export ignores withhold_message", File: "webfront/admin/internal/officer/caseculling.go",
-			Is: "q.Version = max(", Becomes: `if BUG { q.WithholdMessages = nil }
-			q.Version = max(`,
+			Is: "q.WithoutMatches = true", Becomes: `if BUG { q.WithholdMessages = nil }
+			q.WithoutMatches = true`,
 		}},
 	{cullingOracle, "an export has a word of a message that it only lists",
 		"post#1 post#2 post#3 post#4 post#5", planted.Bug{
@@ -341,6 +341,8 @@ func allPlantedBugs() (bugs []planted.Bug) {
 }
 
 // TestPlantedBugs is run rarely. This test fails as soon as an oracle, a step or the source does not fit its table.
+//
+//suite:core it is quick, and any change of the source can break it
 func TestEachOracleHasAPlantedBug(t *testing.T) {
 	for _, o := range oracles {
 		if !slices.ContainsFunc(plantedBugs, func(row plantedBug) bool { return row.oracle == o.name }) {

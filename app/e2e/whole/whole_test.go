@@ -26,7 +26,6 @@ import (
 )
 
 //suite:slow it starts pools of processes
-//suite:core it tries the whole product
 //suite:norace the nodes are processes of their own
 
 var (
@@ -42,6 +41,8 @@ var (
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 
 // An odd seed runs on one node, and an even seed on three.
+//
+//suite:core it tries the whole product
 func TestFixedSeeds(t *testing.T) {
 	t.Parallel()
 	runSeeds(t, 2, suite.Size(1, 4), func(seed uint64) plan { return generate(seed, suite.Size(100, 300)) })
@@ -69,6 +70,8 @@ func TestMendedFaults(t *testing.T) {
 
 // A seed omits some operations, and passes if the pool refuses others. So this test repeats each operation until it
 // succeeds, with all oracles.
+//
+//suite:core it tries each operation
 func TestEachOperationSucceeds(t *testing.T) {
 	t.Parallel()
 	p := plan{nodes: 1, retries: mostRetries}
@@ -82,7 +85,6 @@ func TestEachOperationSucceeds(t *testing.T) {
 }
 
 func TestEachClusterOperationSucceeds(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	p := plan{nodes: 3, retries: mostRetries}
 	for _, name := range clusterOperations {

@@ -14,7 +14,7 @@ const (
 	byPeriod = " since={then} since={began} until={then} until={tomorrow}"
 	byFilter = " filter=news filter=NEWS+vault match_clause=or match_clause=exact start_date={then} end_date={then}" +
 		" user_uri={writer} user_uri={user} user_uri=group:{group} result_size=1"
-	bySearch = " room={name} all_texts=true all_texts=true&filter=topic user_uri={user}&with_conversations=true" +
+	bySearch = " room={name} all_texts=false filter=topic user_uri={user}&with_conversations=true" +
 		" user_uri={user}&with_rooms=true hold={hold}" + byFilter
 	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
 		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=true" +
@@ -22,7 +22,7 @@ const (
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true via=true"
 
-	withConversations = " user={user}&with_conversations=true&version=3 user={user}&with_rooms=true"
+	withConversations = " user={user}&with_conversations=true user={user}&with_rooms=true"
 )
 
 var recordedRoutes = []recordedRoute{
@@ -30,10 +30,10 @@ var recordedRoutes = []recordedRoute{
 		" about=looks before={posted} result_size=500 csv=true via=true" + byPeriod},
 	{route: "GET /backup", messages: true, variants: "after= files=0 to=/backups to=/backups&anchor=mount"},
 	{route: "GET /case", base: "format=jsonl", messages: true,
-		variants: "format=csv format=eml option=files%3Dtrue earlier=1 version=2" + withConversations + byCase},
-	{route: "GET /case/count", variants: "version=4" + withConversations + byCase},
+		variants: "format=csv format=eml option=files%3Dtrue earlier=1 version=7" + withConversations + byCase},
+	{route: "GET /case/count", variants: "version=7" + withConversations + byCase},
 	{route: "GET /case/zip", messages: true,
-		variants: "format=jsonl option=files%3Dfalse earlier=1" + withConversations + byCase},
+		variants: "format=jsonl option=files%3Dfalse earlier=1 version=7" + withConversations + byCase},
 	{route: "GET /data/export", messages: true, variants: "level=user level=category level=roomdirectory" +
 		" level=content scope={category} start_date={then} files=true"},
 	{route: "GET /feeds/{feed}/bucket", messages: true, variants: "whole=true check=true" + byOffset + byPeriod},
@@ -58,7 +58,7 @@ var recordedRoutes = []recordedRoute{
 		"verdict=violation author={user} policy= since=2020-01-01T00:00:00Z until=2020-01-01T00:00:00Z csv=true"},
 	{route: "GET /review/items/{item}/file", base: "file={file}", messages: true, variants: "file={picture}"},
 	{route: "GET /rooms/{room}/conversation", messages: true,
-		variants: "id=1 id=3&result_size=0 before=2 after=2 file={file} at={then} result_size=1 all_texts=true" +
+		variants: "id=1 id=3&result_size=0 before=2 after=2 file={file} at={then} result_size=1 all_texts=false" +
 			" thread=1"},
 	{route: "GET /rooms/{room}/file", base: "file={file}", messages: true, variants: "file={picture} name=b.txt"},
 	{route: "GET /rooms/{room}/insiders", variants: byPage + byPeriod},
@@ -76,5 +76,5 @@ var recordedRoutes = []recordedRoute{
 	{route: "GET /walls", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}/proof",
-		variants: "since={walled} until={tomorrow} earlier=1 version=2 since={walled}&short=true cover=true"},
+		variants: "since={walled} until={tomorrow} earlier=1 version=3 since={walled}&short=true cover=true"},
 }

@@ -92,7 +92,6 @@ func TestCulledExport(t *testing.T) {
 		"NOT is no operator":         {"--filter", "FALCON NOT LUNCH"},
 		"NOT or NEAR/5":              {"--filter", "falcon w/5 lunch"},
 		"needs a filter":             {"--around", "3"},
-		"needs parley-verify 0.7":    {"--filter", "falcon", "--for-verifier", "0.6"},
 	} {
 		for _, name := range []string{"refused.zip", "refused"} {
 			dir := t.TempDir()
@@ -144,7 +143,7 @@ func TestExportWarnsOfMessagesMarkedToWithhold(t *testing.T) {
 		return strings.Contains(warningsOf(r.officer.Must("GET %s", request)), `marks to withhold: "Desk/1"`)
 	}
 	for query, want := range map[string]bool{
-		"user=hold:Matter": true, "room=Desk&version=6": true, "filter=advice&around=0": true,
+		"user=hold:Matter": true, "room=Desk": true, "filter=advice&around=0": true,
 		"hold=Matter": false, "user=alice": false, "filter=card&around=0": false, "withhold_room=Desk": false,
 	} {
 		for _, route := range []string{"/case/zip?", "/case?format=csv&", "/case/count?"} {
@@ -153,7 +152,7 @@ func TestExportWarnsOfMessagesMarkedToWithhold(t *testing.T) {
 			}
 		}
 	}
-	pages := pooltest.Decoded(t, r.officer.Must("GET /case/zip?hold=Matter&version=7").Text)
+	pages := pooltest.Decoded(t, r.officer.Must("GET /case/zip?hold=Matter").Text)
 	checkContains(t, "the pages", pages, "Answers message 1, which is withheld", "Shown only in its thread")
 	r.officer.Must("DELETE /holds/Matter")
 	if warns("/case/zip?room=Desk") {
@@ -169,7 +168,7 @@ func TestExportWarnsOfQuotationsOfMessagesMarkedToWithhold(t *testing.T) {
 	r := newMatter(t)
 	r.post(r.alice, "> falcon advice")
 	for query, want := range map[string]bool{
-		"user=alice": true, "room=Desk&version=6": true, "user=alice&filter=advice": true,
+		"user=alice": true, "room=Desk": true, "user=alice&filter=advice": true,
 		"hold=Matter": false, "user=bob": false, "withhold_message=Desk/1=advice": false, "withhold_room=Desk": false,
 		"user=alice&withhold_message=Desk/4=advice": false, "filter=card&around=0": false,
 	} {
@@ -218,7 +217,7 @@ func TestVerdictNamesWhoOrderedAnErasure(t *testing.T) {
 	r := newTextRoom(t, 1)
 	r.post(r.alice, "mine")
 	r.eraseAlice()
-	zipped := r.officer.Must("GET /case/zip?version=7&room=Desk").Text
+	zipped := r.officer.Must("GET /case/zip?room=Desk").Text
 	got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
 	checkContains(t, "the gaps", strings.Join(got.GapTexts(), " "), `the server (as "admin:boss" had ordered on `)
 }

@@ -183,7 +183,7 @@ func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
 	check := func(when string) {
 		r.pool.AwaitErasure()
 		for _, query := range []string{"format=jsonl", "format=csv", "format=jsonl&user=alice", "format=rsmf"} {
-			zipped := r.officer.Must("GET /case/zip?version=7&option=files%%3Dfalse&%s", query).Text
+			zipped := r.officer.Must("GET /case/zip?option=files%%3Dfalse&%s", query).Text
 			files := pooltest.ZipContents(t, zipped, "")
 			got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
 			isErasure := func(gap verdict.Gap) bool { return gap.Kind == verdict.Erased }

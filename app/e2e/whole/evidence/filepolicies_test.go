@@ -46,7 +46,7 @@ func TestContentPoliciesCheckFiles(t *testing.T) {
 	filler := strings.Repeat("nothing to see here. ", 30)
 
 	admin.Must(`PUT /content-policies/Gifts {"action":"warn","terms":["kickback"],"files":true}`)
-	admin.Must(`PUT /content-policies/Gifts {"notice":"as a client of 0.6 changes it"}`)
+	admin.Must(`PUT /content-policies/Gifts {"notice":"a change that leaves out the field files"}`)
 	flagged := upload(0, "offer.txt", "zqfar "+filler+"a kickback for you. "+filler)
 	post(flagged)
 	post(flagged)

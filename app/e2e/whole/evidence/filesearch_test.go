@@ -39,7 +39,7 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	}
 	_, unreadable := r.uploadText("old.doc", "\x00\x01\x02\x03 falcon \x00\x00")
 	r.post(r.alice, "an old one", unreadable)
-	const search = "GET /messages/page?all_texts=true&file_contents=true&filter=%s"
+	const search = "GET /messages/page?file_contents=true&filter=%s"
 	pooltest.Until(t, "the reading of the files", func() bool {
 		return r.officer.Must(search, "nowhere").Header.Get("Parley-File-Outcomes") == "other_type=1&read=5"
 	})
@@ -51,11 +51,11 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	t.Run("officers", func(t *testing.T) {
 		const kept, all = "posted replaced hidden", "posted replaced hidden unposted"
 		for query, want := range map[string]string{
-			"filter=falcon&all_texts=true": all, "filter=kickback": kept, "filter=/kick.b[a]ck/&all_texts=true": all,
-			"filter=kickback+NEAR/5+falcon+NOT+zqhidden": "posted replaced",
+			"filter=falcon": all, "filter=kickback&all_texts=false": kept, "filter=/kick.b[a]ck/": all,
+			"filter=kickback+NEAR/5+falcon+NOT+zqhidden": "posted replaced unposted",
 			"filter=falcon&user_uri=bob":                 "",
 			"filter=falcon&user_uri=bob&with_rooms=true": kept,
-			"filter=falcon&room=Lobby&all_texts=true":    "",
+			"filter=falcon&room=Lobby":                   "",
 		} {
 			for _, route := range []string{"/messages", "/messages/page"} {
 				if got := r.officer.Must("GET %s?file_contents=true&%s", route, query); fileWords(got.Text) != want {

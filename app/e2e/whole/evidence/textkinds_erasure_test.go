@@ -102,8 +102,8 @@ func TestProofsAndFeedsOutlastUserErase(t *testing.T) {
 	proofs := map[string]string{}
 	prove := func(when string) {
 		for _, path := range []string{
-			"/case/zip?version=6&format=jsonl", "/case/zip?version=6&format=csv&user=alice&selected_only=true",
-			"/case/zip?version=6&format=rsmf&room=Desk", "/supervisions/Desk/proof",
+			"/case/zip?format=jsonl", "/case/zip?format=csv&user=alice&selected_only=true",
+			"/case/zip?format=rsmf&room=Desk", "/supervisions/Desk/proof",
 		} {
 			proofs[path+when] = r.officer.Must("GET %s", path).Text
 		}

@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -24,7 +23,7 @@ func (r *textRoom) checkProven(name, zipped string) (selection string) {
 
 // provenExport returns all files of an export, which must be proven.
 func (r *textRoom) provenExport(query string) string {
-	zipped := r.officer.Must("GET /case/zip?version=7&%s", query).Text
+	zipped := r.officer.Must("GET /case/zip?%s", query).Text
 	selection := r.checkProven(query, zipped)
 	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
 		r.t.Errorf("%s: %s", query, selection)
@@ -43,10 +42,6 @@ func (r *textRoom) checkExports() {
 		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
 			return k.Exported == textkinds.Always
 		})
-		earlier := r.officer.Must("GET /case/zip?version=6&%s%s", query, withoutMatches).Text
-		if strings.Contains(pooltest.ZipContents(r.t, earlier, ""), wordOf(textkinds.HoldTerms)) {
-			r.t.Errorf("%s for parley-verify 0.6 reveals the terms of a hold", query+withoutMatches)
-		}
 	}
 }
 
@@ -105,9 +100,6 @@ func TestExportsWithoutPolicyMatches(t *testing.T) {
 			t.Errorf("%s warns: %q", query, warnings)
 		}
 	}
-	if got := r.officer.Send("GET /case/zip?version=5" + withoutMatches); got.Status != http.StatusBadRequest {
-		t.Errorf("an export for parley-verify 0.5 has the status %d", got.Status)
-	}
 }
 
 func TestExportWarnsOfAPolicyTrial(t *testing.T) {
@@ -125,55 +117,35 @@ func TestExportWarnsOfAPolicyTrial(t *testing.T) {
 	}
 }
 
-// The terms and marks of holds are newer than these formats, so no program expects them there.
-func TestEarlierFormatsNeverRevealTheMatterOfAHold(t *testing.T) {
+func TestNarrowedExportsNeverRevealTheMatterOfAHold(t *testing.T) {
 	t.Parallel()
 	r := newTextRoom(t, 1)
-	queries := []string{withoutMatches, withoutMatches + "&version=6&selected_only=true", "&withhold_room=Desk",
-		"&withhold_room=Desk&user=admin:boss&version=6"}
-	for _, query := range queries {
-		r.officer.Must("GET /case/zip?format=jsonl%s", query)
-	}
 	planters[textkinds.HoldTerms](r, "zebra")
-	for _, query := range queries {
+	for _, query := range []string{
+		withoutMatches, withoutMatches + "&selected_only=true", withoutMatches + "&user=bob",
+		withoutMatches + "&room=Desk", "&withhold_room=Desk", "&withhold_room=Desk&user=admin:boss",
+	} {
 		r.officer.Must("GET /case?format=jsonl%s", query)
-		got := r.officer.Must("GET /case/zip?format=jsonl%s", query)
-		if !strings.Contains(fmt.Sprint(got.Header), "this export needs parley-verify 0.7") {
-			t.Errorf("%s has no warning: %v", query, got.Header)
-		}
-		if strings.Contains(pooltest.ZipContents(t, got.Text, ""), "zebra") {
-			t.Errorf("%s reveals the terms", query)
-		}
-		checked := verdictOn(pooltest.Unzip(t, got.Text), r.pool.ReadFile(publicKeyFile))
-		if checked.Result == verdict.NotProven {
-			t.Errorf("%s: %+v", query, checked)
-		}
-	}
-	for _, query := range []string{"user=bob&version=6", "room=Desk", "version=7"} {
-		zipped := r.officer.Must("GET /case/zip?format=jsonl&%s%s", query, withoutMatches).Text
+		zipped := r.officer.Must("GET /case/zip?format=jsonl%s", query).Text
 		if strings.Contains(pooltest.ZipContents(t, zipped, ""), "zebra") {
 			t.Errorf("%s reveals the terms", query)
+		}
+		got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
+		if got.Result == verdict.NotProven {
+			t.Errorf("%s: %+v", query, got)
 		}
 	}
 }
 
-func TestEarlierFormatsKeepWhatTheyRevealAndWarn(t *testing.T) {
+func TestExportLeavesOutTheTopicFeedsOfAWithheldRoom(t *testing.T) {
 	t.Parallel()
 	r := newTextRoom(t, 1)
-	const query = "GET /case/zip?format=jsonl&user=alice&selected_only=true&withhold_room=Desk&version=%d"
-	if warnings := warningsOf(r.officer.Must(query, 6)); strings.Contains(warnings, "earlier format") {
-		t.Errorf("an export that reveals nothing warns: %s", warnings)
-	}
 	planters[textkinds.Sidebars](r, "zebra")
-	for version, reveals := range map[int]bool{6: true, 7: false} {
-		reply := r.officer.Must(query, version)
-		got := verdictOn(pooltest.Unzip(t, reply.Text), r.pool.ReadFile(publicKeyFile))
-		if got.Result != verdict.Proven {
-			t.Errorf("version %d: %+v", version, got)
-		}
-		files, warnings := pooltest.ZipContents(t, reply.Text, ""), warningsOf(reply)
-		if strings.Contains(files, "zebra") != reveals || strings.Contains(warnings, "sidebar_set") != reveals {
-			t.Errorf("version %d must have the topic feed, and warn: %t. It warns: %s", version, reveals, warnings)
-		}
+	zipped := r.officer.Must("GET /case/zip?format=jsonl&user=alice&selected_only=true&withhold_room=Desk").Text
+	if got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile)); got.Result != verdict.Proven {
+		t.Errorf("%+v", got)
+	}
+	if strings.Contains(pooltest.ZipContents(t, zipped, ""), "zebra") {
+		t.Error("the export has the topic feed")
 	}
 }

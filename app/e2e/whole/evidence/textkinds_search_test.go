@@ -19,16 +19,16 @@ func (r *textRoom) checkSearches() {
 		}
 		// The record of a search for the whole word would be another copy.
 		start := wordOf(kind)[:7] + "&file_contents=true"
-		byRoom += r.officer.Must("GET /messages?all_texts=true&filter=%s", start).Text
-		byTime += r.officer.Must("GET /messages/page?all_texts=true&filter=%s", start).Text
-		onlyMessages += r.officer.Must("GET /messages/page?filter=%s", start).Text
+		byRoom += r.officer.Must("GET /messages?filter=%s", start).Text
+		byTime += r.officer.Must("GET /messages/page?filter=%s", start).Text
+		onlyMessages += r.officer.Must("GET /messages/page?all_texts=false&filter=%s", start).Text
 		byBob += r.as(r.bob, "GET /messages?text=%s", start).Text
 	}
 	isSearched := func(k *textkinds.Kind) bool { return k.Searched != textkinds.NotSearched }
 	isMessage := func(k *textkinds.Kind) bool { return k.Searched == textkinds.AsMessage }
 	r.expectWords("message search", byRoom, isSearched)
 	r.expectWords("message find", byTime, isSearched)
-	r.expectWords("a search without all_texts", onlyMessages, isMessage)
+	r.expectWords("a search with all_texts=false", onlyMessages, isMessage)
 	r.expectWords("a colleague's search", byBob, func(k *textkinds.Kind) bool {
 		return isMessage(k) && k.Owner == textkinds.Author
 	})
@@ -85,7 +85,7 @@ func TestSearchFindsBlockedTextsByRoomAndAuthor(t *testing.T) {
 		"&room=Desk&user_uri=alice": true, "&room=Lobby": false, "&user_uri=bob&with_rooms=true": false,
 	} {
 		for _, route := range []string{"/messages", "/messages/page"} {
-			got := r.officer.Must("GET %s?filter=zebra&all_texts=true%s", route, filter).Text
+			got := r.officer.Must("GET %s?filter=zebra%s", route, filter).Text
 			if strings.Contains(got, `"kind":"blocked"`) != want || strings.Contains(got, `"Desk"`) != want {
 				t.Errorf("%s with %s finds %s", route, filter, got)
 			}

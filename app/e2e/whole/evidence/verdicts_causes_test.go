@@ -149,7 +149,6 @@ func (s *proofSender) retireDeliveries() {
 }
 
 func (s *proofSender) withholdRoom()      { s.export.Set("withhold_room", "Lobby") }
-func (s *proofSender) useEarlierForm()    { s.earlierForm = true }
 func (s *proofSender) askForEarlierTime() { s.report.Set("since", "2020-01-01T00:00:00Z") }
 
 // exportByTerms produces only the next message.

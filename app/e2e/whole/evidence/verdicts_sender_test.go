@@ -39,7 +39,6 @@ type proofSender struct {
 	feed, wormFeed string
 	feedOptions    []string
 	export, report url.Values // the parameters of the route, which are the options of the command too
-	earlierForm    bool
 
 	sideEffects []verdict.GapKind // that the cause of a gap brings with it
 }
@@ -124,23 +123,15 @@ func (s *proofSender) request(kind verdict.ProofKind) (command, route string, qu
 		return "feed prove --feed " + s.feed, "/feeds/" + s.feed + "/proof/zip", url.Values{}
 	case verdict.Barrier:
 		command = "wall prove Deals" + asOptions(query)
-		maps.Copy(query, url.Values{"version": {"3"}, "short": {"true"}, "cover": {"true"}})
+		query.Set("short", "true")
 		return command, "/walls/Deals/proof", query
 	case verdict.Supervision:
-		command = "supervision prove Desk" + asOptions(query)
-		query.Set("cover", "true")
-		return command, "/supervisions/Desk/proof", query
+		return "supervision prove Desk" + asOptions(query), "/supervisions/Desk/proof", query
 	default:
 		query = maps.Clone(s.export)
 		query.Set("user", "alice,bob")
 		query.Set("selected_only", fmt.Sprint(kind == verdict.SelectedExport))
-		command = "case export" + asOptions(query)
-		query.Set("version", fmt.Sprint(adminapi.CaseVersion07))
-		if s.earlierForm {
-			command += " --earlier-form"
-			query.Set("version", fmt.Sprint(adminapi.CaseVersionCustodians))
-		}
-		return command, "/case/zip", query
+		return "case export" + asOptions(query), "/case/zip", query
 	}
 }
 

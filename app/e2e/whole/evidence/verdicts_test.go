@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"parley/compliance/proof"
 	"parley/internal/export/handover"
 	"parley/internal/export/verdict"
 	"parley/internal/testutil/suite"
@@ -41,12 +40,12 @@ var verdictTable = map[verdict.GapKind]gapRow{
 	verdict.MissingFiles:   {"list list list list -    -   ", (*proofSender).omitSharedFile},
 	verdict.RefusedMail:    {"part -    -    -    -    -   ", (*proofSender).refuseMail},
 	verdict.NotCompared:    {"part part -    -    -    -   ", (*proofSender).useTemplates},
-	verdict.MaybeNotAll:    {"-    -    -    part -    -   ", (*proofSender).useEarlierForm},
 	verdict.LeftOut:        {"-    -    list list -    -   ", (*proofSender).correctAfterPeriod},
 	verdict.TimeNotCovered: {"-    -    -    -    part part", (*proofSender).askForEarlierTime},
 	verdict.Sampling:       {"-    -    -    -    -    part", (*proofSender).postInOpenPeriod},
-	// Only exports in earlier forms have this gap. So this row shows that a sound pool's proofs have none.
+	// Only exports of earlier releases have these gaps. So the rows show that a sound pool's proofs have none.
 	verdict.LossUnknown: {"- - - - - -", func(*proofSender) {}},
+	verdict.MaybeNotAll: {"- - - - - -", func(*proofSender) {}},
 }
 
 func TestVerdictTableHasEveryKind(t *testing.T) {
@@ -143,26 +142,13 @@ func (s *proofSender) checkGap(v verdict.Verdict, kind verdict.ProofKind, gap ve
 
 var markup = regexp.MustCompile(`<[^>]*>`)
 
-// withoutAdditionsOf07 returns the part of a verdict that a cover in the form of version 0.6 prints.
-func withoutAdditionsOf07(v verdict.Verdict) verdict.Verdict {
-	v.Summary = regexp.MustCompile(` (Nothing else|No other|Somebody erased) .*`).ReplaceAllString(v.Summary, "")
-	v.Gaps = slices.DeleteFunc(slices.Clone(v.Gaps), func(gap verdict.Gap) bool {
-		return strings.HasPrefix(gap.Text, "Not routine: ")
-	})
-	return v
-}
-
 func (s *proofSender) checkCover(files fs.FS, v verdict.Verdict) {
-	isExport := v.Proof == verdict.Export || v.Proof == verdict.SelectedExport
-	if v.Proof == verdict.Archive || isExport && s.earlierForm { // no cover, or that of an earlier release
+	if v.Proof == verdict.Archive { // it has no cover
 		return
 	}
 	page, err := fs.ReadFile(files, "index.html")
 	must(s.t, err)
 	cover := html.UnescapeString(markup.ReplaceAllString(string(page), ""))
-	if isExport && strings.Contains(string(page), proof.PageFormat4) {
-		v = withoutAdditionsOf07(v)
-	}
 	for _, text := range append(v.GapTexts(), v.Summary) {
 		if !strings.Contains(cover, text) {
 			s.t.Errorf("%s: the cover does not say %q", v.Proof, text)
