@@ -31,7 +31,7 @@ func (a *Asked) interpret(typed []string, filters []int) *chat.Refusal {
 		}
 	}
 	a.Text = strings.Join(slices.DeleteFunc(text, func(word string) bool { return word == "" }), " ")
-	how, err := match.Interpret(a.Text, true)
+	how, err := match.Interpret(a.Text)
 	if combined && how.Match == event.MatchAll {
 		how.Doubt = errCombinedFilter
 	} else if combined {
