@@ -26,7 +26,6 @@ import (
 // Keys of log attributes.
 const (
 	attrDir    = "dir"
-	attrErr    = "error"
 	attrDetail = "detail"
 	attrIndex  = "index"
 )

@@ -18,7 +18,7 @@ func TestAudit(t *testing.T) {
 	check := func(auditors, users string) {
 		t.Helper()
 		projectionstest.Wait(t, s, l.Head().Offset)
-		hits, upTo, err := s.Audit(t.Context(), MessageQuery{Text: "word"}, 9)
+		hits, upTo, err := s.AuditWithin(t.Context(), MessageQuery{Text: "word"}, 9, nil)
 		var got []event.Offset
 		for _, h := range hits {
 			got = append(got, h.Offset)

@@ -63,7 +63,7 @@ func TestComplianceSearchEqualsScan(t *testing.T) {
 		}
 		q := MessageQuery{Text: line}
 		q.SetCompliance(compiled)
-		hits, _, err := s.Audit(t.Context(), q, math.MaxInt)
+		hits, _, err := s.AuditWithin(t.Context(), q, math.MaxInt, nil)
 		if err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}

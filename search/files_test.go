@@ -129,7 +129,7 @@ func TestMessagesAreFoundByTheirFiles(t *testing.T) {
 			if len(asked) > 4 {
 				t.Errorf("%s reads %d files", c.typed, len(asked))
 			}
-			if hits, _, err := s.Audit(ctx, q, 100); err != nil || fmt.Sprint(idsOf(hits)) != c.byOfficers {
+			if hits, _, err := s.AuditWithin(ctx, q, 100, nil); err != nil || fmt.Sprint(idsOf(hits)) != c.byOfficers {
 				t.Errorf("for officers, %s finds %v, %v; want %s", c.typed, idsOf(hits), err, c.byOfficers)
 			}
 		}
@@ -180,10 +180,11 @@ func TestSearchOfImportedMessagesReadsNoFileAfterItsEnd(t *testing.T) {
 		}
 		return true
 	})
-	if hits, _, err := s.Audit(ctx, q, 3); err != nil || fmt.Sprint(idsOf(hits)) != "[18 19 20]" || asked != 3 {
-		t.Errorf("a page has %v, and has read %d files: %v", idsOf(hits), asked, err)
+	first, _, err := s.AuditWithin(ctx, q, 3, nil)
+	if err != nil || fmt.Sprint(idsOf(first)) != "[18 19 20]" || asked != 3 {
+		t.Errorf("a page has %v, and has read %d files: %v", idsOf(first), asked, err)
 	}
-	if _, _, err := s.Audit(ctx, q, 20); !errors.Is(err, context.Canceled) || asked != 5 {
+	if _, _, err := s.AuditWithin(ctx, q, 20, nil); !errors.Is(err, context.Canceled) || asked != 5 {
 		t.Errorf("a search that ends after the fifth file has read %d: %v", asked, err)
 	}
 }

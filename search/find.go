@@ -142,33 +142,6 @@ func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.Ro
 	return res, err
 }
 
-// Messages is Find for callers who need a complete answer or an error. Only ctx bounds the time.
-func (s *Search) Messages(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) ([]Hit, error) {
-	res, err := s.complete(ctx, &q, visible)
-	return res.Hits, err
-}
-
-// Page is Messages, and also returns how many messages match in total. The total ignores visible.
-func (s *Search) Page(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) (found []Hit, total uint64, err error) {
-	q.Count = true
-	res, err := s.complete(ctx, &q, visible)
-	return res.Hits, res.Total, err
-}
-
-func (s *Search) complete(ctx context.Context, q *MessageQuery, visible func(event.RoomID) bool) (res Result, err error) {
-	which, err := q.selection()
-	if err == nil {
-		err = s.addFiles(ctx, q, which)
-	}
-	if err == nil {
-		res, err = s.find(ctx, q, which, visible)
-	}
-	if err != nil {
-		return Result{}, err
-	}
-	return res, nil
-}
-
 // A search waits up to catchUpWait for the index, unless that is more than catchUpEvents behind.
 const (
 	catchUpWait   = 2 * time.Second
@@ -182,14 +155,10 @@ func reaches(ctx context.Context, index *projections.Runner, o event.Offset) boo
 	return o <= index.Offset()+catchUpEvents && index.WaitFor(ctx, o) == nil
 }
 
-// Audit returns the first matching messages, up to most: also earlier versions, those of rooms without history, and those that have
-// the words only in a link or in their RTF form. A query that selects by nothing is valid. The hits are complete up to the event at an
+// AuditWithin returns the first matching messages, up to most: also earlier versions, those of rooms without history,
+// and those that have the words only in a link or in their RTF form. It returns only messages of which within reports
+// true; nil stands for all. A query that selects by nothing is valid. The hits are complete up to the event at an
 // offset, but for the texts that administrators have put in the place of others.
-func (s *Search) Audit(ctx context.Context, q MessageQuery, most int) (hits []Hit, upTo event.Offset, err error) {
-	return s.AuditWithin(ctx, q, most, nil)
-}
-
-// AuditWithin is Audit for only those messages of which within reports true. nil stands for all.
 func (s *Search) AuditWithin(ctx context.Context, q MessageQuery, most int,
 	within func(event.RoomID, event.Offset) bool,
 ) (hits []Hit, upTo event.Offset, err error) {

@@ -44,26 +44,6 @@ type Config struct {
 // leastPause is the minimum pause between two reads, even if the scrubber is late.
 const leastPause = 10 * time.Millisecond
 
-// Run scrubs until ctx ends or the log is closed, and then returns nil. Any other end is an error: the log is damaged
-// (event.ErrCorrupt), or could not be read.
-func Run(ctx context.Context, c Config) error {
-	if c.Every <= 0 {
-		return fmt.Errorf("the interval between the checks of the log is %v; it must be positive", c.Every)
-	}
-	for {
-		err := Pass(ctx, c)
-		if shortage.Is(err) {
-			err = wait.Sleep(ctx, min(c.Every, time.Minute))
-		}
-		if ctx.Err() != nil || errors.Is(err, log.ErrClosed) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
 // Pass checks the log once, which takes c.Every.
 func Pass(ctx context.Context, c Config) error {
 	if c.Logger == nil {

@@ -67,13 +67,26 @@ func (f *fake) Scrub(ctx context.Context, pause func(context.Context) error, pro
 	}
 }
 
+// run repeats passes, as a node does, until one ends with an error. The end of ctx or of the log is none.
+func run(ctx context.Context, c scrub.Config) error {
+	for {
+		err := scrub.Pass(ctx, c)
+		if ctx.Err() != nil || errors.Is(err, log.ErrClosed) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
 // Each interval the whole log is read, including new entries, evenly spread.
 func TestPasses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{head: 10000}
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
-		go func() { done <- scrub.Run(ctx, scrub.Config{Log: f, Every: time.Hour}) }()
+		go func() { done <- run(ctx, scrub.Config{Log: f, Every: time.Hour}) }()
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()
 		if got := f.parts(); len(got) != 0 {
@@ -103,7 +116,7 @@ func TestGrows(t *testing.T) {
 		f := &fake{head: 10}
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
-		go func() { done <- scrub.Run(ctx, scrub.Config{Log: f, Every: time.Hour}) }()
+		go func() { done <- run(ctx, scrub.Config{Log: f, Every: time.Hour}) }()
 		time.Sleep(29 * time.Minute)
 		f.grow(1 << 20)
 		time.Sleep(90 * time.Minute)
@@ -121,20 +134,19 @@ func TestGrows(t *testing.T) {
 // Damage ends the scrubber with an error, closing the log without one. An empty log causes no busy loop.
 func TestDamage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		if err := scrub.Run(t.Context(), scrub.Config{Log: &fake{head: 5000, rot: 4500}, Every: time.Hour}); !errors.Is(err, event.ErrCorrupt) {
+		damaged := scrub.Config{Log: &fake{head: 5000, rot: 4500}, Every: time.Hour}
+		if err := run(t.Context(), damaged); !errors.Is(err, event.ErrCorrupt) {
 			t.Error(err)
 		}
-		if err := scrub.Run(t.Context(), scrub.Config{Log: &fake{head: 1, ended: log.ErrClosed}, Every: time.Hour}); err != nil {
+		closed := scrub.Config{Log: &fake{head: 1, ended: log.ErrClosed}, Every: time.Hour}
+		if err := run(t.Context(), closed); err != nil {
 			t.Error(err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Hour)
 		defer cancel()
 		f := &fake{}
-		if err := scrub.Run(ctx, scrub.Config{Log: f, Every: time.Hour}); err != nil || len(f.parts()) > 11 {
+		if err := run(ctx, scrub.Config{Log: f, Every: time.Hour}); err != nil || len(f.parts()) > 11 {
 			t.Errorf("%v, %d parts of nothing", err, len(f.parts()))
-		}
-		if err := scrub.Run(ctx, scrub.Config{Log: &fake{}}); err == nil {
-			t.Error("a pass takes no time")
 		}
 	})
 }
@@ -148,7 +160,7 @@ func TestLog(t *testing.T) {
 	passes := make(chan struct{}, 100)
 	done := make(chan error, 1)
 	go func() {
-		done <- scrub.Run(t.Context(), scrub.Config{Log: counted{l, passes}, Every: time.Millisecond})
+		done <- run(t.Context(), scrub.Config{Log: counted{l, passes}, Every: time.Millisecond})
 	}()
 	<-passes
 	<-passes

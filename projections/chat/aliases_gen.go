@@ -14,7 +14,6 @@ import (
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/rules/accounts"
-	"parley/projections/chat/internal/rules/content"
 	"parley/projections/chat/internal/rules/pool"
 	"parley/projections/chat/internal/rules/rooms"
 	"parley/projections/chat/internal/rules/supervision"
@@ -33,7 +32,7 @@ func CertainLosses(losses []CoverageLoss) (what []string) {
 	return coverage.CertainLosses(losses)
 }
 
-// CoverageLoss is an effect that leaves messages less protected. It is a type of its own, because release 0.4 has it.
+// CoverageLoss is an effect that leaves messages less protected.
 type CoverageLoss = coverage.CoverageLoss
 
 // CoverageWarnings returns a sentence for the words of each loss.
@@ -95,7 +94,7 @@ const CauseUnknownField = refusal.CauseUnknownField
 // the subject is its name
 const CauseUnknownParameter = refusal.CauseUnknownParameter
 
-// The causes. Nodes before version 0.4 send none.
+// The causes.
 const CauseUnknownRoute = refusal.CauseUnknownRoute
 
 // Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/spec/protocol.md,
@@ -143,9 +142,6 @@ const CodeUnsupported = refusal.CodeUnsupported
 
 // The error classes, for errors.Is.
 var ErrConflict = refusal.ErrConflict
-
-// The error classes, for errors.Is.
-var ErrDisabled = refusal.ErrDisabled
 
 // The error classes, for errors.Is.
 var ErrForbidden = refusal.ErrForbidden
@@ -222,7 +218,7 @@ func HashID(parts ...string) event.CommandID {
 }
 
 // Key is an idempotency key with its request. The first command that takes effect with it claims the key: as long as that command is
-// remembered, another request with the key is a conflict. A pool that does not use format 0.3 ignores it.
+// remembered, another request with the key is a conflict.
 //
 // The claim is the stored id of that command, so it needs no memory of its own, and is encrypted as all ids are (see
 // package commandkeys):
@@ -352,11 +348,6 @@ const MaxDirectoryServers = accounts.MaxDirectoryServers
 // MaxImportRows bounds one import, so that its events fit into one entry of the log.
 const MaxImportRows = accounts.MaxImportRows
 
-// Limits of directories.
-const MaxSources = accounts.MaxSources
-
-const MaxTokens = accounts.MaxTokens
-
 // MayEnd says whose sign-ins an event may have ended: those of one user, of anybody, or of nobody. Ended and SignIn tell
 // whether it has.
 func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
@@ -437,8 +428,7 @@ type SignIn = accounts.SignIn
 // can sign out only themselves.
 type SignOut = accounts.SignOut
 
-// SubscribePush gives a sign-in of By a Web Push subscription, or removes it if Sealed is empty. Get the command from
-// State.PushCommand.
+// SubscribePush gives a sign-in of By a Web Push subscription, or removes it if Sealed is empty.
 type SubscribePush = accounts.SubscribePush
 
 // SyncDirectory is ImportDirectory for one step of a run. Serial is that of the source before the directory was read, plus the steps
@@ -447,11 +437,6 @@ type SyncDirectory = accounts.SyncDirectory
 
 // UnbindAccount undoes the binding of an account, and ends its sign-ins through OpenID Connect.
 type UnbindAccount = accounts.UnbindAccount
-
-// CheckTerms returns the terms of some lines as a policy stores them. Its refusal lists the bad lines.
-func CheckTerms(lines []string) ([]string, error) {
-	return content.CheckTerms(lines)
-}
 
 // ArchivingFeed is the feed that does what the compliance configuration of the pool says.
 const ArchivingFeed = pool.ArchivingFeed
@@ -492,26 +477,11 @@ type GrantPolicy = pool.GrantPolicy
 // LoseNode ends an incarnation of a node that does not answer.
 type LoseNode = pool.LoseNode
 
-// Limits of add-ins.
-const MaxAddIns = pool.MaxAddIns
-
-// Limits of a feed's configuration.
-const MaxCutEvents = pool.MaxCutEvents
-
 // 30 days in nanoseconds, as in Microsoft's server
 const MaxEvery = pool.MaxEvery
 
-// Limits of a feed's configuration.
-const MaxFeeds = pool.MaxFeeds
-
 // files in a receipt
 const MaxRefused = pool.MaxRefused
-
-// auditors follow the chain of keys; with one rotation a year this is a lifetime
-const MaxRotations = pool.MaxRotations
-
-// bytes
-const MaxTemplate = pool.MaxTemplate
 
 // NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.8.
 func NewestFormat() string {
@@ -539,7 +509,8 @@ type ReceiptFeed = pool.ReceiptFeed
 
 // RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
-// The event gets an id floor and a timeline. The oldest formats have neither, so an outdated pool is raised with it.
+// The event gets an id floor and a timeline. A pool whose format cannot store them gets event.PreviousFormat with the
+// event, whichever release its members run. Other outdated pools wait for RaiseFormat.
 type RecordRecovery = pool.RecordRecovery
 
 // RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
@@ -572,7 +543,7 @@ type RemovePolicy = pool.RemovePolicy
 // RenewCommandKey sets the key for the ids of commands, if one is due (State.CommandKeyDue).
 type RenewCommandKey = pool.RenewCommandKey
 
-// ResumeFeed ends a pause. Before format 0.3 it also does what ReleaseFeed does.
+// ResumeFeed ends a pause.
 type ResumeFeed = pool.ResumeFeed
 
 // RotateSigningKey replaces the key that signs checkpoints. It needs the signatures of both keys, so only a node that
@@ -612,7 +583,7 @@ type StartNode = pool.StartNode
 // ChangeCategory replaces the fields of a category. Revision 0 skips the check for a concurrent change.
 type ChangeCategory = rooms.ChangeCategory
 
-// ChangeMark changes a mark of By. Give the command that MarkCommand makes of it.
+// ChangeMark changes a mark of By.
 type ChangeMark = rooms.ChangeMark
 
 // ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
@@ -684,8 +655,8 @@ type ImportFile = rooms.ImportFile
 // room's next command.
 //
 // The state does not know which messages a room has, so the caller leaves these out with history.Timeline.Sift. A message
-// then keeps its id if that is above the room's newest, and gets the next one otherwise. A command that is not sifted, and any
-// in a pool before format 0.3, must ascend by id; it skips the messages whose id is not above the room's newest.
+// then keeps its id if that is above the room's newest, and gets the next one otherwise. A command that is not sifted
+// must ascend by id; it skips the messages whose id is not above the room's newest.
 type ImportMessages = rooms.ImportMessages
 
 // ImportedMessage is a message of an export file.
@@ -742,14 +713,8 @@ const MarkVisit = rooms.MarkVisit
 // in one query
 const MaxAuthors = rooms.MaxAuthors
 
-// MaxDirect is the most people in a direct conversation.
-const MaxDirect = rooms.MaxDirect
-
 // different ones
 const MaxEmoji = rooms.MaxEmoji
-
-// MaxExtension is the maximum length of a file's extension.
-const MaxExtension = rooms.MaxExtension
 
 // MaxFilesRemoved is the maximum number of files in one RemoveFiles.
 const MaxFilesRemoved = rooms.MaxFilesRemoved
@@ -765,9 +730,6 @@ const MaxHolds = rooms.MaxHolds
 
 // in one command
 const MaxImportMessages = rooms.MaxImportMessages
-
-// kept in a pool; above it nobody is invited
-const MaxInvitations = rooms.MaxInvitations
 
 // MaxJoinRooms bounds the rooms of one join, part or search.
 const MaxJoinRooms = rooms.MaxJoinRooms
@@ -876,12 +838,6 @@ const RuleImport = rooms.RuleImport
 // RuleManager is the rule for a room's last manager.
 const RuleManager = rooms.RuleManager
 
-// RulePin is the rule of who may pin.
-const RulePin = rooms.RulePin
-
-// RuleReact is the rule of who may react, and to what.
-const RuleReact = rooms.RuleReact
-
 // RuleShortest is the rule for the minimum retention.
 const RuleShortest = rooms.RuleShortest
 
@@ -930,12 +886,6 @@ type EndCrossing = walls.EndCrossing
 // EndCrossings ends the crossings whose time is over, in a pool in which nothing else happens: every decision does that first.
 type EndCrossings = walls.EndCrossings
 
-// Limits of crossings.
-const MaxCrossingDays = walls.MaxCrossingDays
-
-// of a pool, with those that wait
-const MaxCrossings = walls.MaxCrossings
-
 // Opening is what a change means for one person to whom information barriers applied before it.
 type Opening = walls.Opening
 
@@ -978,9 +928,6 @@ type Crossing = state.Crossing
 
 // DeletionPause is one cause for which automatic deletion is paused.
 type DeletionPause = state.DeletionPause
-
-// Delivery says how far one SIP device has acknowledged the instant messages of a direct conversation.
-type Delivery = state.Delivery
 
 // EditRoles applies edits in order to the access of a room and returns the entries that change, by principal.
 func EditRoles(access iter.Seq[event.Access], edits []RoleEdit) []event.Access {
@@ -1042,12 +989,6 @@ const MaxBrowsers = state.MaxBrowsers
 // by SIP
 const MaxConnections = state.MaxConnections
 
-// rooms of one wall
-const MaxExempt = state.MaxExempt
-
-// of one user, without the recovery codes
-const MaxFactors = state.MaxFactors
-
 // Limits of the marks of one user.
 const MaxFollowed = state.MaxFollowed
 
@@ -1067,9 +1008,6 @@ const MaxSeen = state.MaxSeen
 // in one room; older ones are forgotten
 const MaxSkipped = state.MaxSkipped
 
-// Limits of walls.
-const MaxWalls = state.MaxWalls
-
 // Node is a server process of the pool, as the log knows it.
 type Node = state.Node
 
@@ -1080,9 +1018,6 @@ func ParseRoomURI(uri string) (domain string, id event.RoomID, err error) {
 
 // Participant is a user in the roster of a room.
 type Participant = state.Participant
-
-// Period is a shortest retention that applies to a room: that of its category, or a longer one that it had before.
-type Period = state.Period
 
 // Periods are all that apply to a room.
 type Periods = state.Periods
@@ -1133,9 +1068,6 @@ const RuleAnother = state.RuleAnother
 // the rule for wrong codes
 const RuleCodePause = state.RuleCodePause
 
-// The rules of walls.
-const RuleCrossing = state.RuleCrossing
-
 // the rule for required factors
 const RuleFactorNeeded = state.RuleFactorNeeded
 
@@ -1153,9 +1085,6 @@ const RuleSecond = state.RuleSecond
 
 // the rule for enrolled factors
 const RuleSecondFactor = state.RuleSecondFactor
-
-// the rule for the sides of a barrier
-const RuleSides = state.RuleSides
 
 // the rule for the number of administrators
 const RuleTwo = state.RuleTwo
@@ -1267,16 +1196,6 @@ func (s *State) AwaitsFactor(in *SignedIn) bool {
 // AnnouncesPresence reports whether a room exists and is not quiet, so that its participants learn who comes and goes.
 func (s *State) AnnouncesPresence(room event.RoomID) bool {
 	return s.state.AnnouncesPresence(room)
-}
-
-// AnotherPerson reports whether who acts as second now is somebody else than who acted as first at a time. An address
-// is followed to its person. While approvals are on, whoever has lately asked for the role or a credential of an
-// administrator may be able to act as that one, so they count as the same.
-//
-// Rule A3: The approver must be a different person than the requester, and the request [must not name the
-// approver](../compliance/four-eyes.md#who-can-approve).
-func (s *State) AnotherPerson(first event.Principal, at event.Time, second event.Principal, now event.Time) bool {
-	return s.state.AnotherPerson(first, at, second, now)
 }
 
 // Approval returns a request that has not ended, or a refusal.
@@ -1473,11 +1392,6 @@ func (s *State) Custodians(h *holds.Hold) []event.Principal {
 // DeletionPauses returns the causes for which automatic deletion is paused, oldest first, to be read only.
 func (s *State) DeletionPauses() []DeletionPause {
 	return s.state.DeletionPauses()
-}
-
-// DependsOnProvider reports whether all tokens and SIP devices of a user work only with a valid single sign-on.
-func (s *State) DependsOnProvider(user event.Principal) bool {
-	return s.state.DependsOnProvider(user)
 }
 
 // DevicePasswordsRequired reports whether SIP devices can sign in only with device passwords.
@@ -1871,11 +1785,6 @@ func (s *State) SaltsEvents() bool {
 	return s.state.SaltsEvents()
 }
 
-// MayRename refuses a change of an address in a pool that cannot record it yet.
-func (s *State) MayRename() error {
-	return s.state.MayRename()
-}
-
 // Mentions reports whether the spans of a message in a room mention a user, by name or as one of a group.
 func (s *State) Mentions(all []spans.Span, room event.RoomID, user event.Principal) bool {
 	return s.state.Mentions(all, room, user)
@@ -1992,8 +1901,7 @@ func (s *State) ProviderAllows(in *SignedIn, now event.Time) bool {
 	return s.state.ProviderAllows(in, now)
 }
 
-// PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired, and before format 0.4 they
-// may have ended.
+// PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired.
 func (s *State) PushSubscriptions(user event.Principal) iter.Seq[PushSubscription] {
 	return s.state.PushSubscriptions(user)
 }
@@ -2079,11 +1987,6 @@ func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
 // Room returns a room.
 func (s *State) Room(id event.RoomID) (Room, bool) {
 	return s.state.Room(id)
-}
-
-// RoomAt finds a room by its SIP address, which has its GUID or its name.
-func (s *State) RoomAt(address event.Principal) (Room, bool) {
-	return s.state.RoomAt(address)
 }
 
 // RoomByName finds a room by name, ignoring case.
@@ -2261,17 +2164,6 @@ func (s *State) Unreadable() iter.Seq[PublishedSetting] {
 // Unstored returns the settings that a mark would be, for what it has and no client has published. They have no content.
 func (s *State) Unstored(m *Mark) (all []PublishedSetting) {
 	return s.state.Unstored(m)
-}
-
-// UpgradeObstacles describes each node that prevents FinishUpgrade. A member that is down prevents it even if it last
-// ran this version: it may be on its way back to the previous one.
-func (s *State) UpgradeObstacles(members []event.NodeID) []string {
-	return s.state.UpgradeObstacles(members)
-}
-
-// Uploaded returns the file that an earlier UploadFile with this id has recorded.
-func (s *State) Uploaded(id event.CommandID) (event.FileID, bool) {
-	return s.state.Uploaded(id)
 }
 
 // User returns an account.

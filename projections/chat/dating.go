@@ -45,15 +45,6 @@ func (s *State) LogTime() event.Time { return s.state.LogTime() }
 // without the recent steps ahead.
 func (s *State) SureTime() event.Time { return s.state.SureTime(s.At()) }
 
-// UnrecordedLeap describes a leap of the last day that a format before 0.5 could not record, or returns "". It finds
-// every leap of more than 54 hours.
-func (s *State) UnrecordedLeap() string {
-	if from, to, found := s.state.UnrecordedLeap(); found {
-		return describeSkip(from, to)
-	}
-	return ""
-}
-
 func describeSkip(from, to event.Time) string {
 	return fmt.Sprintf("the time went from %s to %s, so the pool was stopped that long, or its clock is ahead",
 		toSecond(from), toSecond(to))

@@ -187,18 +187,6 @@ func TestPoolThatWasRestoredAhead(t *testing.T) {
 	}
 }
 
-func TestOlderFormatShowsALeapForADay(t *testing.T) {
-	for gap, shown := range map[time.Duration]bool{54 * time.Hour: false, 55 * time.Hour: true} {
-		l := newDatedLog(t, event.Format04)
-		if l.key(gap, 0); (l.s.UnrecordedLeap() != "") != shown {
-			t.Errorf("%v between two keys: %q", gap, l.s.UnrecordedLeap())
-		}
-		if l.key(gap+datingDay, datingDay); l.s.UnrecordedLeap() != "" {
-			t.Errorf("a day later: %q", l.s.UnrecordedLeap())
-		}
-	}
-}
-
 func TestSmallCorrectionRevivesNoWarning(t *testing.T) {
 	l := newDatedLog(t, event.NewestFormat)
 	l.key(400*datingDay, 0)

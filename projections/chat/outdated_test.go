@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -148,7 +147,7 @@ func TestEventsWaitForTheirFormat(t *testing.T) {
 	} {
 		for _, format := range append(outdatedFormats, event.PreviousFormat, event.NewestFormat) {
 			err := newPoolIn(t, format).s.CheckFormat(e)
-			want := fmt.Sprintf("this needs format %s; when all nodes have it, run `parley pool upgrade finish`", since[1:])
+			want := "this needs format " + since[1:] + "; when all nodes have it, run `parley pool upgrade finish`"
 			if isNewer := since > format; isNewer != (err != nil) || isNewer && err.Error() != want {
 				t.Errorf("%s in format %s: %v", e.Kind(), format, err)
 			}
@@ -165,7 +164,8 @@ func TestEventsWaitForTheirFormat(t *testing.T) {
 // The bytes of a delivery must not depend on who delivers it when.
 func TestOpenDeliveryKeepsItsFormWhenThePoolRises(t *testing.T) {
 	for format, form := range map[string]string{
-		oldlog.Format02: "", event.Format03: event.Format03, event.Format05: event.Format03, event.Format06: event.Format06,
+		oldlog.Format02: "", event.Format03: event.Format03, event.Format05: event.Format03,
+		event.Format06: event.Format06,
 	} {
 		p := newPoolIn(t, format)
 		p.start("n1", NewestFormat())
@@ -178,7 +178,7 @@ func TestOpenDeliveryKeepsItsFormWhenThePoolRises(t *testing.T) {
 		epoch = p.must(admin, &ClaimFeed{Feed: "mail"}).Result.Epoch
 		again := p.must(admin, &CutFeed{Feed: "mail", Epoch: epoch, First: 1, Last: 4})
 		if feed, _ := p.loaded().Feed("mail"); again.Result.Last != 2 || feed.CutFormat != form {
-			t.Errorf("the delivery of format %s goes to event %d, in the form %q", format, again.Result.Last, feed.CutFormat)
+			t.Errorf("format %s: up to event %d, in the form %q", format, again.Result.Last, feed.CutFormat)
 		}
 		p.must(admin, &ReceiptFeed{Receipt: event.FeedReceipt{Feed: "mail", Epoch: epoch, First: 1, Last: 2}})
 

@@ -159,7 +159,7 @@ func (x *transcript) poolShow(w *words) bool {
 	case "limits":
 		row(x.s.Limits())
 	case "archiving":
-		row(x.s.Policies().Archiving())
+		row(x.s.Policies().After(nil).Archiving())
 	case "addins":
 		for a := range x.s.AddIns() {
 			row(a)

@@ -286,6 +286,3 @@ func (t Timeline) Read(ctx context.Context, read func(ctx context.Context, room 
 		}
 	}
 }
-
-// OrderName is the name of a projection of release 0.2, which is now a part of the history.
-const OrderName = "order"

@@ -1,6 +1,7 @@
 package mentions
 
 import (
+	"math"
 	"slices"
 	"testing"
 
@@ -45,9 +46,9 @@ func TestGroups(t *testing.T) {
 		}
 		projectionstest.Wait(t, r, st.Offset())
 		for _, user := range []event.Principal{ann, bob, eve, late} {
-			var got []uint64
-			err := m.OfUser(st, user, func(_ event.RoomID, id uint64) bool { got = append(got, id); return true })
-			if slices.Sort(got); err != nil || !slices.Equal(got, want[user]) {
+			all, err := m.Newest(st, user, Query{PerRoom: math.MaxInt})
+			got := all[room]
+			if err != nil || !slices.Equal(got, want[user]) {
 				t.Errorf("%s is mentioned in %v, %v; want %v", user, got, err, want[user])
 			}
 			newest, err := m.Newest(st, user, Query{PerRoom: 2})

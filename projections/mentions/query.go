@@ -86,19 +86,6 @@ func (q *Query) Filter(each func(visit func(event.RoomID, uint64) bool) error) (
 	return found, err
 }
 
-// OfUser visits each message that Newest finds for a user once, until visit returns false. It has no limit.
-func (m *Mentions) OfUser(st *chat.State, user event.Principal, visit func(event.RoomID, uint64) bool) error {
-	found, err := m.Newest(st, user, Query{PerRoom: math.MaxInt})
-	for room, ids := range found {
-		for _, id := range ids {
-			if !visit(room, id) {
-				return err
-			}
-		}
-	}
-	return err
-}
-
 // Newest returns the messages that mention a user: by name, as one of a group, or with @here. The members of groups
 // and rooms are those in st. What was said to a group before the user got access to the room does not count.
 // With an error it returns what it has found so far.

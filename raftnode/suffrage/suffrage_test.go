@@ -214,7 +214,12 @@ func TestRally(t *testing.T) {
 			h.Claim.Known = at(5, 1)
 			v.Heard["n4"] = h
 		}, 0},
-		"an older copy has more": {4, func(v *View) { bare(v, "n2", "n3"); h := v.Heard["n2"]; h.Claim.Last = at(4, 60); v.Heard["n2"] = h }, 0},
+		"an older copy has more": {4, func(v *View) {
+			bare(v, "n2", "n3")
+			h := v.Heard["n2"]
+			h.Claim.Last = at(4, 60)
+			v.Heard["n2"] = h
+		}, 0},
 	} {
 		v := pool(c.voters)
 		c.change(&v)

@@ -82,12 +82,6 @@ func (m *CommitIndex) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
-func (m *ConfirmDelivery) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Rooms)
-	wire.Uints(c, 2, &m.UpTo)
-}
-
-// Code reads or writes the fields in the wire format.
 func (m *ConfirmSignIn) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	wire.Str(c, 2, &m.ID)

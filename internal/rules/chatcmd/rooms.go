@@ -41,14 +41,6 @@ type MoveReadMarkers struct {
 	Back    bool                 `wire:"3"`
 }
 
-// ConfirmDelivery says that the device of the origin has acknowledged the instant messages of at most MaxJoinRooms
-// direct conversations, each up to its id in UpTo. It skips rooms that are no direct conversations of By, and never
-// moves a position back. It is for format 0.5; later formats have RecordReceipts.
-type ConfirmDelivery struct {
-	Rooms []event.RoomID `wire:"1"`
-	UpTo  []uint64       `wire:"2"`
-}
-
 // RecordReceipts records what the SIP devices of the origin's node have acknowledged. A device has at most one
 // receipt in a room, and a user at most one answer.
 type RecordReceipts struct {

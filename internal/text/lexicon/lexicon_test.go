@@ -95,7 +95,7 @@ func checkMarks(t *testing.T, terms string, options Options, texts []string) {
 	}
 	for _, want := range texts {
 		parts := strings.Split(strings.NewReplacer("⟦", "", "⟧", "").Replace(want), "¶")
-		matches, _ := FindInAll(l, parts, new(Text))
+		matches, _ := FindWithReadings(l, parts, len(parts), new(Text))
 		for _, m := range slices.Backward(matches) {
 			text := parts[m.Text]
 			parts[m.Text] = text[:m.Start] + "⟦" + text[m.Start:m.End] + "⟧" + text[m.End:]

@@ -113,7 +113,7 @@ func TestMatcherAgreesWithANaiveOne(t *testing.T) {
 		for range 20 {
 			title, body := n.words(rng.IntN(3)), n.words(rng.IntN(12))
 			texts := []string{strings.Join(title, " "), strings.Join(body, pick(rng, " ", ", ", "\n", " 🙂 "))}
-			matches, _ := FindInAll(l, texts, &scratch)
+			matches, _ := FindWithReadings(l, texts, len(texts), &scratch)
 			for i, line := range lines {
 				got := slices.ContainsFunc(matches, func(m Match) bool { return m.Term == line })
 				if got != deciders[i]([][]string{title, body}) {

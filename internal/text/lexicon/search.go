@@ -21,12 +21,8 @@ func (l *Lexicon) Scan(t *Text) (matches, cancelled []Match) {
 	return search.Finish()
 }
 
-// FindInAll is Scan for texts that belong together, as in a Search. It overwrites scratch.
-func FindInAll(l *Lexicon, texts []string, scratch *Text) (matches, cancelled []Match) {
-	return FindWithReadings(l, texts, len(texts), scratch)
-}
-
-// FindWithReadings is FindInAll where the texts from firstReading on are for Search.AddReading.
+// FindWithReadings is Scan for texts that belong together, as in a Search. The texts from firstReading on are for
+// Search.AddReading. It overwrites scratch.
 func FindWithReadings(l *Lexicon, texts []string, firstReading int, scratch *Text) (matches, cancelled []Match) {
 	search := Search{Lexicon: l}
 	for i, text := range texts {

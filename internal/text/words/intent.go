@@ -29,9 +29,6 @@ func IntentWithNear(text string, mistake error) (Intent, error) {
 	return intentOf(scanWithNear(text), mistake)
 }
 
-// HasNear reports whether a text has an operator such as NEAR/5.
-func HasNear(text string) bool { return !slices.Equal(scan(text), scanWithNear(text)) }
-
 func intentOf(tokens []token, mistake error) (Intent, error) {
 	shouted := inCapitals(tokens)
 	switch {

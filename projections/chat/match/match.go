@@ -68,9 +68,9 @@ func (m *Query) By(people event.Tenures) *Query {
 	return &out
 }
 
-// AsSearch also selects all that the search of users finds since version 0.3, which ignores accents and variants of letters
-// in every script. Nodes of earlier versions do not, so it is for pools that use the format 0.3.
-func (m *Query) AsSearch() *Query {
+// foldingLetters also selects all that the search of users finds, which ignores accents and variants of letters in
+// every script.
+func (m *Query) foldingLetters() *Query {
 	if m.q.CaseSensitive || m.q.Match == event.MatchBoolean {
 		return m
 	}
@@ -79,17 +79,17 @@ func (m *Query) AsSearch() *Query {
 	for _, w := range m.literal {
 		out.unaccented = append(out.unaccented, words.Fold(w))
 	}
-	text := words.ReplaceInvisible(strings.ReplaceAll(m.q.Text, "\u200b", " "), "") // as these versions read it
+	text := words.ReplaceInvisible(strings.ReplaceAll(m.q.Text, "\u200b", " "), "") // as releases 0.3 and 0.4 read it
 	if out.patterns = words.Patterns(text, words.Inside); m.q.Match == event.MatchExact {
 		out.patterns = words.Phrase(text)
 	}
 	return &out
 }
 
-// ThroughInvisible is AsSearch, and also selects the words that invisible characters split or join. Nodes before
-// version 0.5 do not, so it is for pools that use the format 0.5.
+// ThroughInvisible also selects all that the search of users finds: it ignores accents and variants of letters in every
+// script, and selects the words that invisible characters split or join.
 func (m *Query) ThroughInvisible() *Query {
-	out := *m.AsSearch()
+	out := *m.foldingLetters()
 	out.throughAll = true
 	if typed, err := Typed(m.q); err == nil && typed.Size() > 0 && !m.q.CaseSensitive {
 		out.typed = &typed

@@ -19,7 +19,7 @@ func TestRunsChangeNothing(t *testing.T) {
 	}
 	for range 1500 {
 		q := event.Query{Text: some(4), Match: []event.Match{event.MatchAll, event.MatchOr, event.MatchExact}[rng.IntN(3)], CaseSensitive: rng.IntN(5) == 0}
-		quick := New(q).AsSearch()
+		quick := New(q).foldingLetters()
 		slow := *quick
 		slow.runs = nil
 		for range 20 {
@@ -31,7 +31,7 @@ func TestRunsChangeNothing(t *testing.T) {
 }
 
 func BenchmarkMeans(b *testing.B) {
-	q := New(event.Query{Text: "merger", Match: event.MatchAll}).AsSearch()
+	q := New(event.Query{Text: "merger", Match: event.MatchAll}).foldingLetters()
 	for _, text := range []struct{ name, is string }{
 		{"ascii", "Did anybody look at yesterday's numbers? The server is up again, and it looks fine"},
 		{"accents", "Hat jemand die Zahlen von gestern geprüft? Der Server läuft wieder, und sieht gut aus"},

@@ -1,13 +1,9 @@
 package match
 
 import (
-	"errors"
-
 	"parley/internal/text/words"
 	"parley/log/event"
 )
-
-var errBeforeUpgrade = errors.New("AND, OR and NOT work once an administrator has run `parley pool upgrade finish`")
 
 // Interpretation says how a typed search is matched.
 type Interpretation struct {
@@ -15,14 +11,11 @@ type Interpretation struct {
 	Doubt error       // as in words.Intent
 }
 
-// Interpret returns how to match a search that somebody has typed without choosing a match. recordable says whether
-// the pool writes format 0.5. Before that the audit log cannot record operators, so they are words, as on the nodes of
-// older versions. The error explains a mistake to the person.
-func Interpret(text string, recordable bool) (Interpretation, error) {
+// Interpret returns how to match a search that somebody has typed without choosing a match. The error explains a
+// mistake to the person.
+func Interpret(text string) (Interpretation, error) {
 	intent, err := words.IntentOf(text)
 	switch {
-	case !recordable && (intent.Boolean || err != nil):
-		return Interpretation{Match: event.MatchAll, Doubt: errBeforeUpgrade}, nil //nolint:nilerr // words are valid
 	case err != nil:
 		return Interpretation{}, err
 	case intent.Boolean:

@@ -155,13 +155,9 @@ func (m *Memory) EachIn(buffer *table.Buffer, yield func(key, value []byte) bool
 }
 
 // Remember records the command that caused the event at an offset, with two words of its result, both 0 if this event
-// has none. It also forgets some old commands; with a zero id it does only that. Offsets must ascend.
-func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Offset, at event.Time, a, b uint64) {
-	m.RememberAfterSkip(save, id, offset, at, 0, a, b)
-}
-
-// RememberAfterSkip is Remember after the clock has jumped ahead by skipped. The jump does not make commands older.
-func (m *Memory) RememberAfterSkip(save table.Saver, id event.CommandID, offset event.Offset, at, skipped event.Time,
+// has none. It also forgets some old commands; with a zero id it does only that. Offsets must ascend. skipped is by how
+// much the clock has lately jumped ahead, which does not make commands older.
+func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Offset, at, skipped event.Time,
 	a, b uint64) {
 	if m.limit == 0 {
 		return

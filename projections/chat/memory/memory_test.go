@@ -170,7 +170,7 @@ func (w *world) step(rng *rand.Rand, ids uint64) {
 		w.now += For / 2
 	}
 	a, b := rng.Uint64N(3), rng.Uint64N(2)
-	w.m.Remember(w.saved, id, w.next, w.now, a, b)
+	w.m.Remember(w.saved, id, w.next, w.now, 0, a, b)
 	w.model.remember(id, w.next, w.now, a, b)
 }
 
@@ -269,7 +269,7 @@ func TestCopiesAreApart(t *testing.T) {
 		m := New(11, n)
 		fill := func(m *Memory, from, to uint64) {
 			for i := from; i < to; i++ {
-				m.Remember(nil, commandID(i), event.Offset(i+1), event.Time(i), i, 1)
+				m.Remember(nil, commandID(i), event.Offset(i+1), event.Time(i), 0, i, 1)
 			}
 		}
 		fill(&m, 0, n-n/3)
@@ -313,7 +313,7 @@ func TestIndexShrinks(t *testing.T) {
 	const n = 100_000
 	m := New(11, n)
 	for i := range uint64(n) {
-		m.Remember(nil, commandID(i), event.Offset(i+1), 0, 0, 0)
+		m.Remember(nil, commandID(i), event.Offset(i+1), 0, 0, 0, 0)
 	}
 	full := m.index.sound(t, n)
 	c := m.Copy()
@@ -323,7 +323,7 @@ func TestIndexShrinks(t *testing.T) {
 				t.Errorf("%d pages for %d, %d for %d", few, left, full, n)
 			}
 		}
-		m.Remember(nil, event.CommandID{}, n+1, For+1, 0, 0)
+		m.Remember(nil, event.CommandID{}, n+1, For+1, 0, 0, 0)
 	}
 	if p := m.index.sound(t, 0); p != 1 || m.index.top.below != nil && *m.index.top.below != [fanOut]*branch{} {
 		t.Errorf("%d pages for nothing", p)
@@ -338,13 +338,13 @@ func TestCopyIsCheap(t *testing.T) {
 	m := New(11, Most)
 	next := uint64(0)
 	for ; next < 300_000; next++ {
-		m.Remember(nil, commandID(next), event.Offset(next+1), 0, 0, 0)
+		m.Remember(nil, commandID(next), event.Offset(next+1), 0, 0, 0, 0)
 	}
 	var keep Memory
 	r := testing.Benchmark(func(b *testing.B) {
 		for range b.N {
 			keep = m.Copy()
-			m.Remember(nil, commandID(next), event.Offset(next+1), 0, 0, 0)
+			m.Remember(nil, commandID(next), event.Offset(next+1), 0, 0, 0, 0)
 			next++
 		}
 	})
@@ -371,7 +371,7 @@ func TestLoadContradictions(t *testing.T) {
 	}
 	for i := range uint64(300) {
 		m.Recall(commandID(i))
-		m.Remember(nil, commandID(i), event.Offset(i+2), 0, 0, 0)
+		m.Remember(nil, commandID(i), event.Offset(i+2), 0, 0, 0, 0)
 	}
 	m.index.sound(t, m.Len())
 }
@@ -385,7 +385,7 @@ func one(b *testing.B) (m *Memory, next *uint64) {
 	x := New(11, n)
 	i := uint64(0)
 	for ; i < n+n/2; i++ {
-		x.Remember(nil, usualID(i), event.Offset(i+1), event.Time(i), i, 0)
+		x.Remember(nil, usualID(i), event.Offset(i+1), event.Time(i), 0, i, 0)
 	}
 	b.ReportAllocs()
 	b.ResetTimer()
@@ -405,7 +405,7 @@ func BenchmarkRemember(b *testing.B) {
 	m, next := one(b)
 	for range b.N {
 		*next++
-		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
+		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 0, 1, 0)
 	}
 }
 
@@ -415,7 +415,7 @@ func BenchmarkCopyRemember(b *testing.B) {
 	for range b.N {
 		keep = m.Copy()
 		*next++
-		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
+		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 0, 1, 0)
 	}
 	if keep.Len() != m.Len() {
 		b.Fatal("the memory was not full")

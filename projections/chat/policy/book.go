@@ -137,13 +137,6 @@ func order(domain, site string) []event.Scope {
 	return []event.Scope{Pool(domain), Site(site), Global}
 }
 
-// Enabled reports whether the policy that applies to a user allows persistent chat. decided is false if no policy
-// applies.
-func (b *Book) Enabled(user event.Principal) (enabled, decided bool) {
-	p := b.For(user)
-	return p != nil && p.Info.Enabled, p != nil
-}
-
 // For returns the policy that applies to a user, or nil.
 func (b *Book) For(user event.Principal) *Policy { return b.Choose(user).Policy }
 
@@ -180,9 +173,6 @@ func (b *Book) isGrantee(ref directory.Ref) bool {
 
 // Limits returns the configuration that applies to the pool.
 func (b *Book) Limits() event.ConfigurationInfo { return b.config }
-
-// Archiving returns the compliance configuration that applies to the pool.
-func (b *Book) Archiving() event.ComplianceInfo { return b.After(nil).Archiving() }
 
 // Policy returns the policy of exactly this scope.
 func (b *Book) Policy(s event.Scope) (Policy, bool) { return b.policies.Value(s) }

@@ -97,8 +97,8 @@ func TestAfterIsWhatFoldMakes(t *testing.T) {
 			t.Fatal(known, err)
 		}
 		for i, u := range users {
-			on, decided := b.Enabled(u)
-			if got := (answer{on, decided}); got != want[i] {
+			applying := b.For(u)
+			if got := (answer{applying != nil && applying.Info.Enabled, applying != nil}); got != want[i] {
 				t.Errorf("event %d, %s: %+v, After said %+v", n, u, got, want[i])
 			}
 		}

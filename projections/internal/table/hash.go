@@ -40,15 +40,3 @@ func (x *Hash) Remove(key string) {
 		x.rows.remove(number)
 	}
 }
-
-// HashText returns a hash of a string, eight bytes at a time. Somebody who produces equal hashes only makes lookups
-// slower.
-func HashText(text string) (h uint64) {
-	const prime = 0x9e3779b97f4a7c15
-	for ; len(text) >= 8; text = text[8:] {
-		h = (h ^ Hint(text, 0)) * prime
-		h ^= h >> 29
-	}
-	h = (h ^ Hint(text, 0) ^ uint64(len(text))<<59) * prime
-	return h ^ h>>32
-}

@@ -175,7 +175,4 @@ func TestHashed(t *testing.T) {
 	for i := range copies {
 		check(i, copies[i].x, copies[i].there)
 	}
-	if HashText("") == HashText("\x00") || HashText("a") == HashText("a\x00") {
-		t.Error("texts that differ by their ends have one hash")
-	}
 }

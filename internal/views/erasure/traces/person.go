@@ -380,7 +380,7 @@ func (p *planner) planRoom(ctx context.Context, room event.RoomID) error {
 	if err != nil {
 		return err
 	}
-	quotes := p.f.Quotes(p.s, room, p.hits)
+	quotes := p.f.QuotesBy(p.s, room, p.hits.asSearch())
 	quotes.occasion = textkinds.WithPerson
 	removals, err := p.planMessages(ctx, room, quotes)
 	if err != nil || !p.executes() {

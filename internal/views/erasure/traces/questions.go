@@ -181,13 +181,8 @@ type Kept struct{ Held, Young int }
 // pileBytes is how much text Quotes compares at once.
 const pileBytes = 4 << 20
 
-// Quotes begins a search for the messages of a room that are to be removed. The record of an administrator's search of all rooms
-// does not say where it found something, so hits is asked.
-func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
-	return f.QuotesBy(s, room, hits.asSearch())
-}
-
-// QuotesBy is Quotes for a caller who can search the contents of files.
+// QuotesBy begins a search for the messages of a room that are to be removed. The record of an administrator's search
+// of all rooms does not say where it found something, so hits is asked.
 func (f *Finder) QuotesBy(s *chat.State, room event.RoomID, hits Search) *Quotes {
 	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{}, files: map[event.FileID]bool{},
 		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}, occasion: textkinds.WithMessage}
@@ -366,12 +361,7 @@ func (f *Finder) protection(holds *holdings, search Search,
 	}
 }
 
-// CheckErasable refuses unless each of some events is a question that still has its words, and that nothing covers.
-func (f *Finder) CheckErasable(ctx context.Context, s *chat.State, events []event.Offset, hits Hits) error {
-	return f.CheckErasableBy(ctx, s, events, hits.asSearch())
-}
-
-// CheckErasableBy is CheckErasable for a caller who can search the contents of files.
+// CheckErasableBy refuses unless each of some events is a question that still has its words, and that nothing covers.
 func (f *Finder) CheckErasableBy(ctx context.Context, s *chat.State, events []event.Offset, hits Search) error {
 	rows, err := f.rows(ctx, s)
 	if err != nil {

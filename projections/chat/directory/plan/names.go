@@ -126,9 +126,6 @@ const (
 	wireSuffix = "@u.g"
 )
 
-// GroupURI returns the wire format of a group.
-func GroupURI(id event.GroupID) string { return wirePrefix + string(id) + wireSuffix }
-
 // DN returns the distinguished name of a unit, a group, or an account with a relative name; "" for others. It ends with
 // the DC components of the pool's domain. An account from a directory has the name of its entry there, such as
 // uid=alice,ou=people,dc=test, as long as Resolve finds the account by that name.

@@ -93,13 +93,6 @@ func (s *State) SureTime(now event.Time) event.Time {
 	return now
 }
 
-// UnrecordedLeap returns the times of the last two command keys if a large skip must be between them. That is all that
-// a format before 0.5 shows of a leap, and only until the next key.
-func (s *State) UnrecordedLeap() (from, to event.Time, found bool) {
-	from, to = s.CommandKeys.Previous.At, s.CommandKeys.Present.At
-	return from, to, !s.Uses(event.Format05) && from != 0 && to-from > memory.For+LargeSkip
-}
-
 // recentSkips returns a copy of the skips that can still be taken back.
 func (s *State) recentSkips() []skip {
 	tooOld := func(x skip) bool { return s.Head.at-x.ended > correctableFor }

@@ -17,12 +17,6 @@ func (s *State) BytesIn(in func(*Room) bool) (sum uint64) {
 // FileBytes returns how much the files of all rooms have together.
 func (s *State) FileBytes() uint64 { return s.BytesIn(func(*Room) bool { return true }) }
 
-// Uploaded returns the file that an earlier UploadFile with this id has recorded.
-func (s *State) Uploaded(id event.CommandID) (event.FileID, bool) {
-	_, a, b, ok := s.Recalled(id)
-	return event.FileID(UnpackID(a, b)), ok
-}
-
 // fileBytes changes how much the files of a room have together. The room may have been removed.
 func (s *State) fileBytes(room event.RoomID, change func(uint64) uint64, save Saver) {
 	if s.RoomTable.Get(room) == nil {

@@ -68,7 +68,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	a, b := resultWords(&e)
 	s.Memory.ForgetMisdated(save, e.At, s.CommandKeys.Previous.Offset)
 	if !event.FollowsItsText(e.Event) {
-		s.Memory.RememberAfterSkip(save, e.Command, e.Offset, e.At, s.skippedLately(e.At), a, b)
+		s.Memory.Remember(save, e.Command, e.Offset, e.At, s.skippedLately(e.At), a, b)
 	}
 	s.Head.Offset, s.Head.at, s.Head.chain, s.Head.index = e.Offset, e.At, e.Chain, e.Index
 	(*headTable)(s).save(save)

@@ -44,9 +44,6 @@ func (s *State) Former(author event.Principal, at event.Time) bool {
 // Plan returns an empty plan of the directory.
 func (s *State) Plan() *plan.Plan { return plan.NewPlan(s.Dir).WithPeople(&s.PeopleTable) }
 
-// MayRename refuses a change of an address in a pool that cannot record it yet.
-func (s *State) MayRename() error { return s.CheckFormat(&event.UserRenamed{}) }
-
 // userRenamed moves all that was given to an account to its new address. What userRemoved drops belongs here too.
 func (s *State) userRenamed(e *event.Envelope, v *event.UserRenamed, save Saver) error {
 	for x := range s.SessionsOf(v.User) {

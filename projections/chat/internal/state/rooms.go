@@ -141,18 +141,6 @@ func (s *State) RoomNameIn(address event.Principal) (name string, ok bool) {
 	return name, true
 }
 
-// RoomAt finds a room by its SIP address, which has its GUID or its name.
-func (s *State) RoomAt(address event.Principal) (Room, bool) {
-	name, ok := s.RoomNameIn(address)
-	if !ok {
-		return Room{}, false
-	}
-	if r, ok := s.Room(event.RoomID(name)); ok {
-		return r, true
-	}
-	return s.RoomByName(name)
-}
-
 func (s *State) roomCreated(e *event.Envelope, v *event.RoomCreated, save Saver) error {
 	if s.RoomTable.Get(e.Room) != nil {
 		return contradiction("room %s exists already", e.Room)

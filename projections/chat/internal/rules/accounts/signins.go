@@ -185,9 +185,7 @@ func refuseOldPassword(user event.Principal) error {
 func (d Decider) endSignIn(events []event.Draft, x *state.SignedIn, why event.SignOutReason) []event.Draft {
 	if x.Proof != "" { // it is stored as a setting
 		instance, _ := signInNumber(x.SignIn)
-		removed := d.Draft("", &event.SettingRemoved{Category: state.SignInSetting, Instance: instance})
-		removed.By = x.User
-		events = append(events, removed)
+		events = append(events, d.settingRemoved(x.User, instance))
 	}
 	events = append(events, d.Draft("", &event.SignedOut{User: x.User, SignIn: x.SignIn, Reason: why}))
 	for in := range d.State.SessionsOf(x.User) {
@@ -196,6 +194,13 @@ func (d Decider) endSignIn(events []event.Draft, x *state.SignedIn, why event.Si
 		}
 	}
 	return events
+}
+
+// settingRemoved returns the event that removes the setting in which release 0.2 stored a sign-in.
+func (d Decider) settingRemoved(user event.Principal, instance uint64) event.Draft {
+	e := d.Draft("", &event.SettingRemoved{Category: state.SignInSetting, Instance: instance})
+	e.By = user
+	return e
 }
 
 func (d Decider) SignOut(c *SignOut) (rules.Decision, error) {

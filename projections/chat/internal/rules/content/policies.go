@@ -62,12 +62,6 @@ func (d Decider) RemoveContentPolicy(c *chatcmd.RemoveContentPolicy) (rules.Deci
 	return d.One("", &event.ContentPolicyRemoved{Policy: old.Name}, rules.Result{})
 }
 
-// CheckTerms returns the terms of some lines as a policy stores them. Its refusal lists the bad lines.
-func CheckTerms(lines []string) ([]string, error) {
-	terms, _, err := new(rules.Lexicons).Compile(&event.ContentPolicyInfo{Terms: lines})
-	return terms, err
-}
-
 // checkSettings lets a policy keep the groups and categories that were removed since it named them.
 func (d Decider) checkSettings(info, old *event.ContentPolicyInfo) error {
 	if info.Action.Strength() == 0 {
