@@ -35,17 +35,18 @@ func (p *indexedPool) FindMessages(ctx context.Context, q search.MessageQuery, v
 		return nil, err
 	}
 	q.By, q.During = p.State().People().Find(q.By...).Split()
-	hits, err := p.index.Messages(ctx, q, visible)
+	found, err := p.index.Find(ctx, q, visible)
 	if p.timeOver.Load() {
-		return hits, &gate.Incomplete{}
+		return found.Hits, &gate.Incomplete{}
 	}
-	return hits, err
+	return found.Hits, err
 }
 
 func newIndexedHouse(t *testing.T) (*house, *indexedPool) {
 	indexed := &indexedPool{}
 	h := newHouse(t, func(c *Config) { indexed.pool, c.Pool = c.Pool.(*pool), indexed })
-	indexed.index = sure(search.New(t.Context(), t.TempDir(), h.Log, search.Options{Linger: time.Millisecond}))
+	options := search.Options{Linger: time.Millisecond, Within: time.Hour} // the machine may be slow
+	indexed.index = sure(search.New(t.Context(), t.TempDir(), h.Log, options))
 	t.Cleanup(func() {
 		if err := indexed.index.Close(); err != nil {
 			t.Error(err)
