@@ -32,6 +32,7 @@ var featuresSince = map[string]string{
 		profile_set device_password_issued thread_marked wall_refused index_committed ./bot-account.token
 		./proofs/supervision.zip ./proofs/selection.zip ./proofs/received.zip ./proofs/wall-short.zip`,
 	"v0.6": `./bot-made.token ./proofs/feed-retired ./proofs/without-matches.zip`,
+	"v0.7": `./export-with-files.jsonl ./proofs/hold.zip ./proofs/terms.zip ./proofs/guests.zip`,
 }
 
 // completeSince is the first release whose fixture must also have every kind of event that the release knows, and
@@ -42,19 +43,21 @@ const completeSince = "v0.6"
 var notStored = map[string]string{
 	"needs several nodes, or the loss of one": `active_servers_set voters_chosen node_lost pool_recovered`,
 	"needs a wrong clock or a restore":        `clock_corrected time_skipped deletion_paused pool_resumed`,
-	"only a pool of an earlier format has it": `format_raised delivered`,
 	"needs an LDAP server":                    `directory_set directory_removed directory_synced picture_synced`,
-	"needs a mail server or WORM storage":     `feed_released feed_hold_changed`,
-	"needs a push service":                    `push_subscribed`,
-	"needs a provider that sends logouts":     `provider_logged_out`,
-	"needs a SIP client that does more than `test message`": `contacts_changed invitations_read setting_published
-		setting_removed status_published`,
-	"needs two imports from Slack":                `MessageImported.VersionOf`,
-	"needs a file that has been unused for hours": `files_removed`,
-	"the tests check all proofs with one key":     `signing_key_rotated`,
+	"needs WORM storage":                      `feed_hold_changed`,
+	"needs two imports from Slack":            `MessageImported.VersionOf`,
+	"needs a pool with a longer history":      onlyInUpgradedPool,
 }
 
-func TestFixturesHaveTheFeaturesOfTheirReleases(t *testing.T) {
+const onlyInUpgradedPool = `format_raised delivered signing_key_rotated`
+
+// storedLater has the kinds that store.sh stores only from a later release on than the one that added them.
+var storedLater = map[string]string{
+	"v0.7": `feed_released push_subscribed provider_logged_out contacts_changed invitations_read setting_published
+		setting_removed status_published files_removed`,
+}
+
+func TestStoredFixturesHaveTheFeaturesOfTheirReleases(t *testing.T) {
 	for _, number := range released.Versions {
 		t.Run(number, func(t *testing.T) {
 			release, dir := semver.MajorMinor("v"+number), released.UnpackAll(t, number)
@@ -73,7 +76,7 @@ func TestFixturesHaveTheFeaturesOfTheirReleases(t *testing.T) {
 }
 
 // An exception that the newest fixture does not need would let the next fixture lose a feature.
-func TestExceptionsAreNeeded(t *testing.T) {
+func TestStoredKindsHaveNoNeedlessException(t *testing.T) {
 	newest := released.Versions[len(released.Versions)-1]
 	stored, known := storedKindsAndFields(t, released.UnpackAll(t, newest)), kindsAndFields()
 	for _, name := range exceptions() {
@@ -83,7 +86,7 @@ func TestExceptionsAreNeeded(t *testing.T) {
 	}
 }
 
-func TestEveryEarlierReleaseHasAFixture(t *testing.T) {
+func TestStoredDataExistsOfEveryEarlierRelease(t *testing.T) {
 	current := semver.MajorMinor("v" + version.Number)
 	for name, since := range kindsAndFields() {
 		isOfRelease := func(number string) bool { return semver.MajorMinor("v"+number) == since }
@@ -102,6 +105,11 @@ func featuresOf(release string) (features []string) {
 	}
 	if semver.Compare(release, completeSince) >= 0 {
 		excepted := exceptions()
+		for since, list := range storedLater {
+			if semver.Compare(since, release) > 0 {
+				excepted = append(excepted, strings.Fields(list)...)
+			}
+		}
 		for name, since := range kindsAndFields() {
 			if semver.Compare(since, release) <= 0 && !slices.Contains(excepted, name) {
 				features = append(features, name)
@@ -128,21 +136,30 @@ func kindsAndFields() map[string]string {
 	return first
 }
 
-// storedKindsAndFields returns the kinds of events in the audit log of a fixture, and the new fields that are set.
-func storedKindsAndFields(t *testing.T, dir string) map[string]bool {
+// storedEvents returns the events in the audit log of a fixture.
+func storedEvents(t *testing.T, dir string) (events []event.Event) {
 	t.Helper()
 	audit, err := log.Open(filepath.Join(dir, "data", "log"), log.Options{ReadOnly: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer audit.Close()
-	stored := map[string]bool{}
 	for e, err := range logreplay.Events(t.Context(), audit, 1, audit.Head().Offset) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		stored[e.Event.Kind().String()] = true
-		visitNewFields(reflect.ValueOf(e.Event).Elem(), func(name, _ string, isSet bool) {
+		events = append(events, e.Event)
+	}
+	return events
+}
+
+// storedKindsAndFields returns the kinds of events in the audit log of a fixture, and the new fields that are set.
+func storedKindsAndFields(t *testing.T, dir string) map[string]bool {
+	t.Helper()
+	stored := map[string]bool{}
+	for _, e := range storedEvents(t, dir) {
+		stored[e.Kind().String()] = true
+		visitNewFields(reflect.ValueOf(e).Elem(), func(name, _ string, isSet bool) {
 			stored[name] = stored[name] || isSet
 		})
 	}

@@ -1,6 +1,8 @@
 """An OpenID Connect provider for store.sh. It signs in whoever comes, with the claims in the file claims.json.
 
     provider.py PORT KEY_FILE
+
+GET /logout-token returns a token for a back-channel logout of the user with these claims.
 """
 import base64
 import http.server
@@ -24,10 +26,10 @@ def public_key():
     return {"kty": "RSA", "kid": "k", "alg": "RS256", "use": "sig", "n": encode(modulus), "e": "AQAB"}
 
 
-def id_token(nonce):
+def token(**further_claims):
     now = int(time.time())
     with open("claims.json") as file:
-        claims = json.load(file) | {"iss": issuer, "aud": "parley", "iat": now, "exp": now + 120, "nonce": nonce}
+        claims = json.load(file) | {"iss": issuer, "aud": "parley", "iat": now, "exp": now + 120} | further_claims
     signed = ".".join(encode(json.dumps(part).encode()) for part in ({"alg": "RS256", "kid": "k"}, claims))
     signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", key_file], input=signed.encode())
     return signed + "." + encode(signature)
@@ -48,6 +50,8 @@ class Provider(http.server.BaseHTTPRequestHandler):
             self.send_response(303)
             self.send_header("Location", asked["redirect_uri"] + "?" + back)
             self.end_headers()
+        elif path == "/logout-token":
+            self.answer(token(jti="1", events={"http://schemas.openid.net/event/backchannel-logout": {}}))
         elif path == "/keys":
             self.answer({"keys": [public_key()]})
         else:
@@ -58,7 +62,7 @@ class Provider(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))
         self.answer({"token_type": "Bearer", "access_token": "unused", "refresh_token": "unused",
-                     "id_token": id_token(form["code"])})
+                     "id_token": token(nonce=form["code"])})
 
 
 http.server.HTTPServer(("127.0.0.1", port), Provider).serve_forever()

@@ -18,13 +18,15 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/klauspost/compress/zstd"
 )
 
-//go:embed testdata/*.tar.gz
-var archives embed.FS
+//go:embed testdata
+var testdata embed.FS
 
 // Versions are the releases, for UnpackAll.
-var Versions = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"}
+var Versions = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"}
 
 // The content of the archive of 0.1.0.
 const (
@@ -49,17 +51,30 @@ func UnpackAll(t testing.TB, version string) string {
 	return dir
 }
 
+// open returns the content of a compressed file in testdata. name lacks the extension .zst or .gz.
+func open(t testing.TB, name string) io.Reader {
+	t.Helper()
+	if packed, err := testdata.ReadFile("testdata/" + name + ".gz"); err == nil {
+		content, err := gzip.NewReader(bytes.NewReader(packed))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return content
+	}
+	packed, err := testdata.ReadFile("testdata/" + name + ".zst")
+	if err != nil {
+		t.Fatal(err)
+	}
+	content, err := zstd.NewReader(bytes.NewReader(packed), zstd.WithDecoderConcurrency(1)) // so it needs no Close
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
 func unpack(t testing.TB, name, dir string) {
 	t.Helper()
-	packed, err := archives.ReadFile("testdata/" + name + ".tar.gz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	z, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for files := tar.NewReader(z); ; {
+	for files := tar.NewReader(open(t, name+".tar")); ; {
 		h, err := files.Next()
 		if errors.Is(err, io.EOF) {
 			return

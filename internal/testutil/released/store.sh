@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later
+# store.sh BIN OUT.tar.zst lets the programs of a release in BIN store one of everything, as a fixture for later
 # versions:
 #
 #   always    a data directory, an export, archives with their proofs
@@ -13,29 +13,23 @@
 #   from 0.6  a topic feed, a section of the side bar, read markers, a SIP position, an erased person, a bot of an
 #             administrator, groups from single sign-on, retired deliveries, covers with verdicts, an import, and most
 #             other kinds of events
+#   from 0.7  a guest, mailed invitations, the contents of files, a notice of monitoring, a legal hold with terms and
+#             marks, a reminder, a policy of a group, a mail feed with a refusal, the settings of a SIP device, and
+#             exports by terms and with withheld messages
 #
 # The version that the program prints decides what is stored, and a command that fails ends the script. A release that
 # is not in $known_releases is refused, until somebody has added its features. features_test.go checks the result.
-#
-# It needs root, because it works in namespaces of its own, and curl, jq, openssl and python3.
 set -euo pipefail
-if [ -z "${INSIDE:-}" ]; then
-	INSIDE=1 exec unshare --net --mount --uts "$(realpath "$0")" "$(realpath "$1")" "$(realpath "$2")"
-fi
-PATH=$1:$PATH out=$2
-known_releases='1 2 3 4 5 6' # 0.1 to 0.6
-release=$(parley version | sed -n 's/^parley 0\.\([0-9]*\)\..*/\1/p')
+# shellcheck source=internal/testutil/released/common.sh
+source "$(dirname "$0")/common.sh"
+isolate "$1" "$2"
+use_release "$1"
+known_releases='1 2 3 4 5 6 7' # 0.1 to 0.7
 if [[ " $known_releases " != *" $release "* ]]; then
 	echo "store.sh does not know the features of $(parley version): add them, and then the release" >&2
 	exit 1
 fi
-# since 0.N succeeds if the program is of that release or a later one.
-since() { ((release >= ${1#0.})); }
 
-hostname localhost && ip link set lo up && mount -t tmpfs none /srv && cd /srv
-p() { parley "$@" --dir pool --quiet; }
-web() { curl -sS --fail-with-body --cacert pool/ca.pem -b jar -c jar -X "$1" "https://127.0.0.1:15012$2" "${@:3}"; }
-json() { web "$1" "/chat/v1$2" -H 'Content-Type: application/json' -d "$3"; }
 # totp SECRET prints the present one-time code (RFC 6238).
 totp() {
 	local key mac
@@ -43,21 +37,6 @@ totp() {
 	mac=$(printf %016X $(($(date +%s) / 30)) | basenc -d --base16 | openssl mac -digest SHA1 -macopt "hexkey:$key" HMAC)
 	printf %06d $(((0x${mac:2*0x${mac:39}:8} & 0x7fffffff) % 1000000))
 }
-
-# await COMMAND... repeats a command until it succeeds, for about a minute.
-await() {
-	for _ in {1..300}; do
-		if "$@"; then return; fi
-		sleep 0.2
-	done
-	echo "still failing: $*" >&2
-	return 1
-}
-logged() { [ -n "$(p log dump --json --kind "$1")" ]; }
-delivered() { [ "$(p feed list --json | jq -s 'map(.backlog) | add')" = 0 ]; }
-sign_in() { json POST /session '{"address":"'"$1"'","password":"correct horse"}'; }
-# post ROOM TEXT prints the id of a new message.
-post() { json POST "/rooms/$1/posts" '{"key":"'"$(openssl rand -hex 8)"'","text":"'"$2"'"}' | jq .id; }
 
 enrol_app() {
 	local begun code
@@ -137,8 +116,7 @@ store_erased_person() {
 
 start_provider() {
 	openssl genrsa -out pool/provider.key 2048
-	python3 "$(dirname "$0")/provider.py" 15090 pool/provider.key 2>/dev/null &
-	provider=$!
+	python3 "$here/provider.py" 15090 pool/provider.key 2>/dev/null &
 	await curl -sf -o /dev/null http://127.0.0.1:15090/keys
 	cat >>pool/n1/parley.yaml <<-END
 		public_url: https://127.0.0.1:15012
@@ -297,18 +275,180 @@ store_changes_and_removals() {
 	p feed rm gone --force
 }
 
+configure_mail_and_push() {
+	configure_mail_server
+	cat >>pool/n1/parley.yaml <<-END
+		mail: {server: mail, from: chat@contoso.test}
+		push: {services: ["https://127.0.0.1:15090"], contact: chat@contoso.test}
+	END
+}
+
+# Legal holds would keep the file.
+store_erased_file() {
+	p room new Drafts --category General --members-add una
+	sign_in una
+	share "$(p room get Drafts --json | jq -r .id)" draft.txt 'an erased draft'
+	rm jar
+	await logged file_read
+	p room clear Drafts --end-date "$(date -u +%FT%T.%NZ)" --force
+	await logged files_unlinked
+}
+
+store_guests_and_invitations() {
+	local link
+	p category new Clients --guests --allowed-members-add '*' --file-upload
+	p room new Acme --category Clients --members-add una --managers-add una
+	link=$(p user invite --guest --room Acme --until 2099-06-30 --no-mail --force 'Gina Lee <gina@acme.test>' |
+		grep -o '#password=[^ ]*')
+	json POST /session/link '{"link":"'"${link#*=}"'","password":"correct horse"}'
+	post "$(p room get Acme --json | jq -r .id)" 'a guest asks about the falcon'
+	rm jar
+	p user invite ines@contoso.test later@contoso.test
+	if p user invite nobody@contoso.test; then exit 1; fi # the mail server refuses it
+	await logged mailbox_noted
+}
+
+# finds_in_files TEXT searches as the user who is signed in.
+finds_in_files() { [[ $(web GET "/chat/v1/messages?text=$1&file_contents=true") = *excerpt* ]]; }
+
+store_contents_of_files() {
+	p pool file-reading off --force
+	p pool file-reading on --force
+	p content-policy set Attachments --action flag --terms-file <(echo peregrine) --files --unreadable flag
+	sign_in una
+	share "$deals" plan.txt 'the peregrine lands in May'
+	share "$deals" plan.bin $'\x01\x02\x03\xff'
+	await finds_in_files peregrine
+	rm jar
+	p message find --filter peregrine --file-contents
+}
+
+store_matter() {
+	local advice lunch
+	sign_in una
+	post "$deals" 'the falcon is for sale, @xena'
+	advice=$(post "$deals" 'our counsel advises against the falcon')
+	lunch=$(post "$deals" 'lunch at noon')
+	post "$deals" 'nothing to do with it'
+	rm jar
+	p hold set 'case 21' --reason 'letter of 6 March' --room Deals,Acme
+	p hold terms 'case 21' --filter falcon
+	p hold mark 'case 21' --room Deals --id "$advice" --as withhold --reason 'Legal advice'
+	p hold mark 'case 21' --room Deals --id "$lunch" --as produce
+}
+
+base64url() { basenc --base64url -w0 | tr -d =; }
+
+subscribe_to_push() {
+	local key secret
+	key=$(openssl ecparam -name prime256v1 -genkey | openssl ec -pubout -outform DER | tail -c 65 | base64url)
+	secret=$(openssl rand 16 | base64url)
+	json PUT /me/push '{"endpoint":"https://127.0.0.1:15090/1","keys":{"p256dh":"'"$key"'","auth":"'"$secret"'"}}'
+}
+
+store_web_client_of_07() {
+	local later
+	later=$(date -u -d '+300 days' +%FT%TZ)
+	sign_in xena
+	json PATCH /me/preferences '{"remind":{"room":"'"$lobby"'","message":1,"at":"'"$later"'"}}'
+	json PATCH /me/topic-feeds/important '{"notify":false}'
+	post "$(json POST /direct '{"notes":true}' | jq -r .id)" 'a note to myself'
+	rm jar
+}
+
+# The log records the stream of a browser only if that is in no room.
+store_browser_without_rooms() {
+	local stream
+	p user new pia --password 'correct horse'
+	sign_in pia
+	curl -sS --cacert pool/ca.pem -b jar -o /dev/null https://127.0.0.1:15012/chat/v1/events &
+	stream=$!
+	await logged status_published
+	kill "$stream"
+	subscribe_to_push
+	rm jar
+}
+
+store_sip_device() {
+	p category new Inviting --allowed-members-add '*' --invitations
+	p room new Invited --category Inviting --members-add dave
+	python3 "$here/phone.py" dave settings
+}
+
+store_policy_of_group() {
+	p user new otto --password 'correct horse'
+	p group new Silent
+	p policy new user:Silence --enable-persistent-chat=false
+	p policy grant --group Silent --policy Silence
+	sign_in otto
+	rm jar
+	p group set Silent --members-add otto --force
+}
+
+store_missing_claim_and_logout() {
+	echo '{"sub":"1","email":"sam@contoso.test","email_verified":true}' >claims.json
+	web GET /chat/v1/provider --location -o /dev/null
+	web POST /chat/v1/provider/logout -d "logout_token=$(curl -sS http://127.0.0.1:15090/logout-token | jq -r .)"
+	rm jar claims.json
+	sign_on_with '["claimed"]'
+}
+
+store_mail_feed() {
+	local spam
+	p room new Spam --category General --members-add una
+	spam=$(p room get Spam --json | jq -r .id)
+	sign_in una
+	post "$spam" UNWANTED
+	rm jar
+	p feed set mail --adapter smtp --option server=mail --option to=archive@contoso.test \
+		--room Deals,Spam --every 0s
+	await delivered
+	p feed pause mail
+	p feed release mail --mails 1 --reason 'given up' --force
+}
+
+store_notice() {
+	p notice set --text 'Chats are recorded.' --force
+	sign_in xena
+	json PUT /me/notice "$(web GET /chat/v1/me/notice | jq -c '{version}')"
+	rm jar
+}
+
+prove_with_07() {
+	p case export --hold 'case 21' --out proofs/hold.zip
+	p case export --room Deals --filter falcon --around 0 --withhold-message 'Deals/1=Privileged' --selected-only \
+		--format rsmf --out proofs/terms.zip
+	p case export --room Acme --selected-only --out proofs/guests.zip
+}
+
+# Release 0.7 is the last that writes the forms for earlier verifiers. Some of them are in no other fixture.
+prove_for_earlier_verifiers() {
+	local room=(--room Operations --selected-only) query='selected_only=true&version=4&user=xena&with_rooms=true'
+	p case export "${room[@]}" --earlier-form --out proofs/selection-for-0.4.zip
+	p case export --user alice --with-conversations --selected-only --earlier-form --out proofs/custodian-for-0.4.zip
+	p case export "${room[@]}" --for-verifier 0.5 --out proofs/selection-for-0.5.zip
+	p case export "${room[@]}" --for-verifier 0.6 --format rsmf --out proofs/selection-for-0.6.zip
+	web GET "/api/v1/case/zip?$query" -H "Authorization: Bearer $(cat pool/admin.token)" \
+		-o proofs/selection-without-index.zip
+	rm -f jar
+}
+
 parley pool init --dir pool --nodes 1 --demo >/dev/null
-provider=
-trap 'kill ${node:-} $provider 2>/dev/null || true' EXIT
 ! since 0.6 || start_provider
-parley serve --config pool/n1/parley.yaml >/dev/null 2>&1 &
-node=$!
-await curl -sf -o /dev/null http://127.0.0.1:15014/readyz
+if since 0.7; then
+	start_mail_server
+	configure_mail_and_push
+fi
+start_node
 adapters='lyncxml jsonl csv eml actiance'
 p test message
 if since 0.6; then # before any legal hold, which would prevent a retirement or a purge
 	store_retired_deliveries
 	store_import
+fi
+if since 0.7; then
+	p user new una --password 'correct horse'
+	store_erased_file
 fi
 p room set Lobby --description 'Where everybody meets'
 p hold set 'case 17' --reason 'letter of 3 March' --rooms Operations
@@ -385,6 +525,20 @@ if since 0.6; then
 	store_refusals
 	store_approvals
 fi
+if since 0.7; then
+	p room new Deals --category General --members-add una,xena
+	deals=$(p room get Deals --json | jq -r .id)
+	store_guests_and_invitations
+	store_contents_of_files
+	store_matter
+	store_web_client_of_07
+	store_browser_without_rooms
+	store_sip_device
+	store_policy_of_group
+	store_missing_claim_and_logout
+	store_mail_feed
+	store_notice
+fi
 for a in $adapters; do
 	mkdir -p "archives/$a"
 	p feed set "to-$a" --adapter "$a" --option "dir=/srv/archives/$a" --every 0s \
@@ -415,16 +569,15 @@ if since 0.5; then
 		--out proofs/wall-short.zip
 fi
 ! since 0.6 || p case export --user xena --format rsmf --without-policy-matches --out proofs/without-matches.zip
+! since 0.7 || prove_with_07
+((release != 7)) || prove_for_earlier_verifiers
 parley log checkpoint --dir pool >checkpoint
 p data export export.jsonl
+! since 0.7 || p data export --files export-with-files.jsonl
 ! since 0.2 || p backup create backup
 if since 0.4; then
 	echo 'correct horse battery staple' >passphrase
 	p backup create --passphrase-file passphrase encrypted
 fi
-kill -INT $node
-wait $node
-parley log dump --json --data pool/n1/data >dump.jsonl
-mv pool/n1/data pool/pool.key pool/pool.vkey pool/ca.pem . && rm -r pool
-rm -f data/reserve # it has only zeros, and a node makes it again
-tar --owner=0 --group=0 --sort=name -czf "$out" -- *
+stop_node
+pack "$2"

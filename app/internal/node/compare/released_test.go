@@ -12,7 +12,7 @@ import (
 	"parley/projections/chat"
 )
 
-// The hashes are those that "parley log state" of release 0.6 prints. For the earlier logs, 0.5 prints the same.
+// The hashes are those that "parley log state" of release 0.7 prints. 0.6 prints the same for the earlier logs.
 func TestStatesHaveTheHashesOfTheReleases(t *testing.T) {
 	for _, c := range []struct {
 		writtenBy string
@@ -25,6 +25,7 @@ func TestStatesHaveTheHashesOfTheReleases(t *testing.T) {
 		{"0.4.0", 163, "4dd66244291fb57ed116069917548ebd8690799449d0c675270a7938e2e2f0f4"},
 		{"0.5.0", 257, "c019aa363818dbf81a40c2ff6683fe138f65102ef406a33ac6f2fa5187aa6bba"},
 		{"0.6.0", 477, "01ff9894320b5c7cbc9a3f8a0a73f71208ba71c6d4a0a643ff612f7af8abffa1"},
+		{"0.7.0", 872, "7d898baf269a3c834f439df7f490fc51f300486521c872d058184e061e63da4b"},
 	} {
 		l, err := log.Open(filepath.Join(released.UnpackAll(t, c.writtenBy), "data", "log"), log.Options{})
 		if err != nil {
