@@ -1,16 +1,8 @@
 # Prints the findings of golangci-lint in the second file, and fails if it has printed any. The findings of `linters`
-# count only on the lines that the patch in the first file adds.
+# count only on the lines that the first file lists as FILE:LINE.
 
 FILENAME == ARGV[1] {
-  if (/^\+\+\+ /) {
-    file = substr($2, 3)
-  } else if (/^@@ /) {
-    line = int($3)
-  } else if (/^\+/) {
-    added[file ":" line++] = 1
-  } else if (/^ /) {
-    line++
-  }
+  added[$0]
   next
 }
 

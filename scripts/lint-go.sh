@@ -22,26 +22,26 @@ fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# print_new_patch prints the changes since the base, with the moved lines as context.
-print_new_patch() {
-  # A copy of git's index makes untracked files a part of the diff.
+# print_changes OPTION prints the patch since the base.
+print_changes() {
+  GIT_INDEX_FILE=$work/index git diff --no-ext-diff --no-color --src-prefix=a/ --dst-prefix=b/ --unified=0 "$1" \
+    "$base" -- '*.go'
+}
+
+print_new_lines() {
+  # A copy of git's index makes untracked files a part of the patch.
   cp "$(git rev-parse --git-path index)" "$work/index"
   GIT_INDEX_FILE=$work/index git add --intent-to-add -- '*.go'
-
-  # git tells moved lines from new ones only by their colour. sed turns the moved ones (cyan) into context.
-  GIT_INDEX_FILE=$work/index git -c color.diff.new=green -c color.diff.newMoved=cyan \
-    diff --no-ext-diff --src-prefix=a/ --dst-prefix=b/ --find-renames --color=always \
-    --color-moved=blocks --color-moved-ws=ignore-all-space "$base" -- '*.go' |
-    sed -e $'s/^\033\\[36m+/ /' -e $'s/\033\\[[0-9;]*m//g' >"$work/changed.patch"
-  git diff --no-ext-diff --no-color --no-renames --unified=0 "$base" -- '*.go' | sed -n 's/^-//p' >"$work/removed"
-  awk -f scripts/requalified.awk "$work/removed" "$work/changed.patch"
+  print_changes --no-renames >"$work/removed.patch"
+  print_changes --find-renames >"$work/added.patch" 2> >(grep -v '^warning: .*rename' >&2)
+  awk -f scripts/moved.awk "$work/removed.patch" "$work/added.patch"
 }
 
 if git cat-file -e "$base^{commit}" 2>/dev/null; then
-  print_new_patch >"$work/new.patch"
+  print_new_lines >"$work/new-lines"
 else
   not_checked "new lines are not checked without the commit $base. In a shallow clone, run: git fetch --unshallow"
-  : >"$work/new.patch"
+  : >"$work/new-lines"
 fi
 
 # Under the compiler's limit of memory, the analysis would spend most of its time collecting garbage.
@@ -54,4 +54,4 @@ if [ $# = 0 ]; then
   GOOS=js GOARCH=wasm lint --disable staticcheck,unused ./cmd/parley-verify/wasm
 fi
 lint "${@:-./...}"
-awk -v linters="$only_for_new_lines" -f scripts/findings.awk "$work/new.patch" "$work/findings"
+awk -v linters="$only_for_new_lines" -f scripts/findings.awk "$work/new-lines" "$work/findings"

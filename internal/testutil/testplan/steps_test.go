@@ -119,9 +119,7 @@ func TestTableOfTimesHasTheLargestFirst(t *testing.T) {
 }
 
 func TestSomeLintersCountOnlyOnNewLines(t *testing.T) {
-	const script = `
-		printf '%s\n' "--- a/a.go" "+++ b/a.go" "@@ -7,3 +9,3 @@ func f() {" " kept" "-removed" "+added" " kept" >"$1"
-		awk -v linters='errcheck|lll' -f scripts/findings.awk "$1" <(echo "$2")`
+	const script = `awk -v linters='errcheck|lll' -f scripts/findings.awk <(echo a.go:10) <(echo "$1")`
 	for finding, counts := range map[string]bool{
 		"a.go:10:1: too long (lll)":         true,
 		"a.go:9:1: too long (lll)":          false,
@@ -130,9 +128,26 @@ func TestSomeLintersCountOnlyOnNewLines(t *testing.T) {
 		"b.go:1:1: copies a lock (govet)":   true,
 		"could not import log":              true,
 	} {
-		out, code := runScript(t, script, filepath.Join(t.TempDir(), "patch"), finding)
+		out, code := runScript(t, script, finding)
 		if (code == 1) != counts || (out == finding+"\n") != counts {
 			t.Errorf("%s: the exit code is %d, and the output %q", finding, code, out)
 		}
+	}
+}
+
+func TestMovedLinesAreNotNew(t *testing.T) {
+	const long = "(firstArgument, secondArgument, thirdArgument, fourthArgument, fifthArgument, sixthArgument)"
+	patch := strings.Join([]string{
+		"--- a/a.go", "+++ b/a.go", "@@ -1,4 +0,0 @@",
+		"-if err := closeEverything(); err != nil {", "-\treturn err", "-}", "-compare" + long,
+		"--- /dev/null", "+++ b/b.go", "@@ -0,0 +11,6 @@",
+		"+begin()",
+		"+\tif err := closeEverything(); err != nil {", "+\t\treturn err", "+\t}",
+		"+rows.Compare" + long,
+		"+return err",
+	}, "\n")
+	out, code := runScript(t, `awk -f scripts/moved.awk <(echo "$1") <(echo "$1")`, patch)
+	if want := "b.go:11\nb.go:16\n"; code != 0 || out != want {
+		t.Errorf("the exit code is %d, and the new lines are %q; want %q", code, out, want)
 	}
 }
