@@ -240,6 +240,15 @@ step_helm() {
   run_tests ./cmd/packaging 'TestHelm$' -helm helm -v
 }
 
+# pack_release COMMIT DIRECTORY writes the program, the image and the manifest of an earlier release.
+pack_release() {
+  build_release "$1"
+  cp -r "$bin/static" "$2"
+  cp "$bin/released/$1" "$2/parley"
+  VERSION=earlier cmd/packaging/image.sh "$2" "$2" "$GO"
+  git show "$1:cmd/packaging/kubernetes.yaml" >"$2/kubernetes.yaml"
+}
+
 # The guide for Kubernetes runs on a cluster with a real kubelet. Debian has no package of Kubernetes.
 step_kubernetes() {
   local tools=$bin/kubernetes package dist=$bin/kubernetes-dist
@@ -259,11 +268,8 @@ step_kubernetes() {
   make --no-print-directory image DIST="$dist/new" BIN="$bin"
   cp "$bin/static/parley" "$dist/new/"
   VERSION=$(cmd/packaging/version.sh) cmd/packaging/chart.sh "$dist/new"
-  build_release "$previous_release"
-  cp -r "$bin/static" "$dist/old"
-  cp "$bin/released/$previous_release" "$dist/old/parley"
-  VERSION=previous cmd/packaging/image.sh "$dist/old" "$dist/old" "$GO"
-  git show "$previous_release:cmd/packaging/kubernetes.yaml" >"$dist/old/kubernetes.yaml"
+  pack_release "$previous_release" "$dist/old"
+  pack_release "${releases[${#releases[@]} - 2]}" "$dist/outdated"
   "$PWD/scripts/machines/kubernetes.sh" "$tools" "$dist"
 }
 

@@ -11,9 +11,6 @@ func (*QueryLeader) Code(*wire.Coder) {}
 
 func (decider) queryLeader(*QueryLeader) (Decision, error) { return Decision{}, nil }
 
-// QueryCommand returns a command without effect.
-func (s *State) QueryCommand() Command { return &QueryLeader{} }
-
 // IsQuery reports whether a command is a QueryLeader.
 func IsQuery(c Command) bool {
 	_, isQuery := c.(*QueryLeader)

@@ -313,7 +313,7 @@ func (d *Desk) read(k *Call, fn func(ctx context.Context)) {
 
 // readCaughtUp is read once this node has all that the pool has committed. Without a leader it refuses the command.
 func (d *Desk) readCaughtUp(k *Call, fn func(ctx context.Context)) {
-	query := chat.Request{Origin: k.Origin, Command: d.Pool.State().QueryCommand()}
+	query := chat.Request{Origin: k.Origin, Command: &chat.QueryLeader{}}
 	query.Proven = 0 // so that it takes nothing from the user's budget of reads
 	d.Pool.Submit(query, func(out chat.Outcome, err error) {
 		if err != nil && out.Offset == 0 { // a refusal by the leader also has the end of the log

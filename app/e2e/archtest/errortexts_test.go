@@ -15,7 +15,6 @@ import (
 // Reasons to read the text of an error.
 const (
 	ofLibrary = "a library or another system offers nothing else"
-	ofRelease = "released nodes send nothing else"
 	toReword  = "it only rewords the text for people, and decides nothing"
 	toSayOnce = "it compares two texts, so that the same thing is not said twice"
 	toSplit   = "it compares two texts, so that splitting an error loses no words"
@@ -24,9 +23,6 @@ const (
 
 // readsErrorText has the functions that may look into the text of an error, by the last element of their package.
 var readsErrorText = map[string]string{
-	"apiclient.completeOlderProblem": ofRelease,
-	"ediscovery.isBefore05":          ofRelease,
-
 	"answer.unknownField":       ofLibrary,
 	"apiclient.isOtherProtocol": ofLibrary,
 	"datadir.storeFileIn":       ofLibrary,

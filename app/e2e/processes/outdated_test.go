@@ -107,7 +107,9 @@ func TestUpgradeOfOutdatedClusters(t *testing.T) {
 			for _, node := range p.nodes {
 				p.stop(node)
 			}
-			contains(t, p.previewRecovery("n1"), raisesFormat)
+			if foreseen := p.previewRecovery("n1"); strings.Contains(foreseen, raisesFormat) != (name < "0.5") {
+				t.Errorf("a recovery needs format 0.5, and says:\n%s", foreseen)
+			}
 			p.startAll(p.nodes...)()
 			p.finishAndCheck()
 			p.refusedByOlderFormats(releases[0], p.backup)

@@ -143,6 +143,7 @@ func (n *Node) adminOptions() core.Options {
 		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,
 
 		AwaitChecked: n.views.AwaitChecked,
+		FormatWaits:  n.agent.FormatWaits,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys

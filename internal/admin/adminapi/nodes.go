@@ -86,10 +86,6 @@ func (s NodeStatus) Votes() bool {
 	return s.Vote == VoteYes || s.Vote == VoteStandIn || s.Vote == "" && (s.State == StateLeader || s.State == StateVoter)
 }
 
-// FirstRelease reports whether the node runs version 0.1, which reports neither Ready nor Problems, and cannot be drained or restarted
-// through the API.
-func (s NodeStatus) FirstRelease() bool { return !event.Knows(s.Version, "v0.2") }
-
 // Disputes reports whether the node accepts no commands because it and another one have committed different events.
 func (s NodeStatus) Disputes() bool { return s.Reports("one-history") }
 

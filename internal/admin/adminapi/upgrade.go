@@ -6,7 +6,6 @@ import (
 
 	"parley/internal/admin/upgrade"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // Upgrade says how far the upgrade of a pool is.

@@ -20,7 +20,6 @@ type sharingArchive struct {
 
 func newSharingArchive(t *testing.T) *sharingArchive {
 	a := &sharingArchive{archive: newArchive(t)}
-	a.ExpectCopies = true
 	a.set(event.FeedInfo{}, "true")
 	return a
 }
@@ -111,8 +110,6 @@ func TestCopyIsExpectedIfTheFeedHadToMakeIt(t *testing.T) {
 	a.cut()
 	a.receipt(false)
 	a.expectCopies(a.look().Missing, "removed-early")
-	a.ExpectCopies = false
-	a.expectCopies(a.look().Missing)
 }
 
 func TestCopyIsNotExpectedInAnotherKindOfTarget(t *testing.T) {

@@ -41,7 +41,7 @@ func (w *Watch) takeSurvey(ctx context.Context, listings []listing, at event.Tim
 			s.unlisted[f.First] = true
 		}
 	}
-	if w.settings.ExpectCopies && len(listings) > 0 {
+	if len(listings) > 0 {
 		w.findMissingCopies()
 	}
 	sortFaults(s.Missing)

@@ -38,8 +38,6 @@ type Settings struct {
 	Dir      string       // the feed's present directory; empty: it has none
 	Timeline uint64       // the pool's present one; the files of other timelines are only counted
 	Retired  event.Offset // the deliveries up to this event are ignored
-	// ExpectCopies reports missing copies of shared files. The Holdings of all other nodes must cover copies.
-	ExpectCopies bool
 }
 
 // Findings are the result of a look. They do not change afterwards.

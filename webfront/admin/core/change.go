@@ -246,7 +246,7 @@ func (a *Server) Repeated(r *http.Request, o chat.Origin, notFound error) (event
 	if r.Header.Get(adminapi.KeyHeader) == "" || !errors.Is(notFound, chat.ErrNotFound) {
 		return event.Envelope{}, notFound
 	}
-	out, err := a.Pool.Submit(r.Context(), chat.Request{Origin: o, Command: a.Pool.State().QueryCommand()})
+	out, err := a.Pool.Submit(r.Context(), chat.Request{Origin: o, Command: &chat.QueryLeader{}})
 	if err != nil && chat.AsRefusal(err).Code == chat.CodeUnavailable || errors.Is(err, chat.ErrConflict) {
 		return event.Envelope{}, err
 	}

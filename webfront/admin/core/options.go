@@ -138,6 +138,8 @@ type Options struct {
 	// Current reports whether State has everything that was committed when this node started. Before that the API only
 	// returns the node's own status, and only to credentials of the configuration and to nodes. nil: always.
 	Current func() bool
+	// FormatWaits says what a node waits for that has caught up with an outdated pool, or else "". It may be nil.
+	FormatWaits func() string
 	// AwaitChecked fails if, after patience, the node still uses projections that it has copied from another node and
 	// not checked. nil: it never does.
 	AwaitChecked func(ctx context.Context, patience time.Duration) error

@@ -28,6 +28,7 @@ type Route struct {
 	PreviewRight roles.Action // that is enough with what_if; empty: only Right
 	Nodes        bool         // other nodes may use it too, with their certificate
 	Early        bool         // served before this node has caught up, because it is only about the node
+	Upgrades     bool         // served in an outdated pool too, because its upgrade may need it
 	Recorded     bool         // it reads data of others; Handle must call RecordRead before it returns anything
 	Imports      bool         // like the recorded routes, it lets posts go first
 	Summary      string
@@ -149,17 +150,29 @@ func (a *Server) Handler(rt Route) http.Handler {
 	})
 }
 
+// isCurrentFor reports whether the node's state is recent enough for a route, or says why the route is not served.
+func (a *Server) isCurrentFor(rt *Route) (isCurrent bool, whyNot string) {
+	if a.Current == nil || a.Current() {
+		return true, ""
+	}
+	if a.FormatWaits != nil {
+		if why := a.FormatWaits(); why != "" {
+			return rt.Upgrades || rt.Early, why
+		}
+	}
+	return false, "this node is starting or rebuilding its room state, and has not caught up yet: " +
+		"try again, or use another node"
+}
+
 func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if err := answer.FillPath(r); err != nil {
 		return err
 	}
 	// Only nodes have certificates of the pool's own authority.
 	node := rt.Nodes && r.TLS != nil && len(r.TLS.VerifiedChains) > 0
-	current := a.Current == nil || a.Current()
+	current, whyNot := a.isCurrentFor(&rt)
 	if !current && !node && !rt.Early {
-		return chat.Refuse(chat.CodeUnavailable,
-			"this node is starting or rebuilding its room state, and has not caught up yet: "+
-				"try again, or use another node")
+		return chat.Refuse(chat.CodeUnavailable, "%s", whyNot)
 	}
 	c, known := a.authenticate(r, current)
 	if rt.showsStatus() {
@@ -269,7 +282,7 @@ func (a *Server) wait(rt *Route, r *http.Request) error {
 // another node.
 func (a *Server) catchUp(ctx context.Context) error {
 	self := chat.Origin{By: event.NodePrincipal(a.Node)}.AsPool()
-	out, err := a.Pool.Submit(ctx, chat.Request{Origin: self, Command: a.Pool.State().QueryCommand()})
+	out, err := a.Pool.Submit(ctx, chat.Request{Origin: self, Command: &chat.QueryLeader{}})
 	if err == nil {
 		return nil
 	}

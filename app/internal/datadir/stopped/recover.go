@@ -199,7 +199,8 @@ func Look(dirs []string) (s Survey, err error) {
 // EndsWayBack reports whether earlier releases can read a log now, but not after a recovery.
 func EndsWayBack(l *log.Log) (bool, error) {
 	oldest, err := l.OldestRelease(l.LastIndex())
-	return semver.Compare(oldest, event.PreviousFormat) < 0, err
+	needed := event.Since(&event.PoolRecovered{Timeline: 1}) // a recovery raises an older format
+	return semver.Compare(oldest, needed) < 0, err
 }
 
 // Recover makes the best node continue the pool. It changes only the directory of that node.

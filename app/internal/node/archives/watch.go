@@ -90,8 +90,7 @@ func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivew
 	}
 	state := w.Pool.State()
 	fd, _ := state.Feed(w.feed)
-	settings := archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired,
-		ExpectCopies: true}
+	settings := archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired}
 	return w.files.Look(ctx, settings, min(head.At, w.Now())) // the log time may be ahead
 }
 

@@ -135,7 +135,7 @@ const CatchUp = 2 * time.Second
 
 // QueryLeader asks the leader where the log ends. The offset is 0 if there is no answer.
 func (c *Client) QueryLeader(ctx context.Context, o chat.Origin) (event.Offset, error) {
-	out, err := c.Submit(ctx, chat.Request{Origin: o, Command: c.pool.State().QueryCommand()})
+	out, err := c.Submit(ctx, chat.Request{Origin: o, Command: &chat.QueryLeader{}})
 	return out.Offset, err
 }
 
