@@ -44,7 +44,7 @@ var testScopes = []event.Scope{"global", "site:london", "site:paris", "pool:a.te
 
 // foldPolicies sets policies in two of three worlds.
 func foldPolicies(rng *rand.Rand, users []event.Principal, fold func(event.Event)) {
-	fold(&event.PoolFormed{Domain: "a.test"})
+	fold(&event.PoolFormed{Domain: "a.test", Format: event.NewestFormat})
 	if rng.IntN(3) == 0 {
 		return
 	}

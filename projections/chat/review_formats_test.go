@@ -33,6 +33,9 @@ func reword(asked *event.ApprovalAsked) {
 
 func TestRequestsSurviveOtherWords(t *testing.T) {
 	for _, c := range slices.Concat(guardedChanges, coverageChanges, oversightChanges) {
+		if c.says == "" { // it needs no approval
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			o := newOffice(t)
 			a := o.askInFormat(event.Format05, c.make(o), reword)
