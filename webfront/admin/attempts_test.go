@@ -8,17 +8,17 @@ import (
 	"parley/internal/admin/adminapi"
 )
 
-// Only a node that lacks the route may count as having sent no passwords. Any other refusal leaves the count unknown.
+// A refusal leaves the count of passwords unknown.
 func TestAttemptsOfANodeThatRefuses(t *testing.T) {
-	for status, wantError := range map[int]bool{404: false, 401: true, 403: true, 429: true, 503: true} {
+	for _, status := range []int{401, 403, 404, 429, 503} {
 		server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(status)
 		}))
 		nodes := NewNodes(nil)
 		nodes.clients["n2"] = server.Client()
 		_, err := nodes.Attempts(t.Context(), adminapi.Member{ID: "n2", HTTPS: server.Listener.Addr().String()}, "id")
-		if (err != nil) != wantError {
-			t.Errorf("status %d: error %v, want an error: %t", status, err, wantError)
+		if err == nil {
+			t.Errorf("status %d counts as no attempts", status)
 		}
 		server.Close()
 	}

@@ -116,7 +116,7 @@ func TestDeskFindsEverything(t *testing.T) {
 		}
 		for query, texts := range map[string]string{
 			"user_uri=carol":                          "tulip imported before; tulip imported after",
-			"category=Of+Quiet":                       "tulip without history after; tulip without history before",
+			"category=Of+Quiet&all_texts=false":       "tulip without history after; tulip without history before",
 			"category=General":                        "",
 			"room=Hall&user_uri=bob&filter=boss":      "tulip by boss after; tulip by boss before",
 			"filter=edited+before&match_clause=exact": "tulip edited before",

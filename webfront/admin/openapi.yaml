@@ -1611,10 +1611,6 @@ components:
           allOf:
             - $ref: '#/components/schemas/TrialOnFiles'
           description: only for a policy that checks files
-        imported:
-          description: 'imported messages that were skipped: 0 since release 0.6'
-          format: int64
-          type: integer
         imported_checked:
           description: of the checked messages, those that were imported
           format: int64
@@ -1793,27 +1789,6 @@ components:
           items:
             $ref: '#/components/schemas/DeletionPause'
           type: array
-      type: object
-    DeskRoomChange:
-      properties:
-        at:
-          type: string
-        by:
-          description: the address that means this person now, admin:NAME or node:NAME
-          type: string
-        changed:
-          items:
-            $ref: '#/components/schemas/RoomText'
-          type: array
-        name:
-          description: for people
-          type: string
-        offset:
-          format: int64
-          type: integer
-        text:
-          description: the same as changed, for people
-          type: string
       type: object
     DeviceRule:
       properties:
@@ -2776,9 +2751,6 @@ components:
           allOf:
             - $ref: '#/components/schemas/ImportedLater'
           description: missing messages of the period, imported after it
-        lacks_guest_list:
-          description: the case has guests; only version 7 lists them
-          type: boolean
         last:
           format: int64
           type: integer
@@ -2820,7 +2792,7 @@ components:
             type: string
           type: array
         format:
-          description: 'put this into the field format of proof.json, so that earlier verifiers say that they do not know it; absent: they can check the proof'
+          description: of proof.json; nodes of 0.7 give it only here
           type: string
         keys:
           description: 'keys.json; absent: the pool has its first key'
@@ -2966,9 +2938,6 @@ components:
           description: files that have not been read yet
           format: int64
           type: integer
-        waits_for_upgrade:
-          description: reading begins with pool upgrade finish
-          type: boolean
       type: object
     Finding:
       properties:
@@ -4879,7 +4848,7 @@ components:
           description: 'maximum total size of all files, from the configuration that applies; empty: no limit'
           type: string
         format:
-          description: format of the data that the pool writes, such as 0.3; see /upgrade
+          description: format of the data that the pool writes, such as 0.8; see /upgrade
           type: string
         formed:
           type: boolean
@@ -5984,16 +5953,6 @@ components:
           items:
             $ref: '#/components/schemas/RoomText'
           type: array
-        changes_after:
-          description: the same after the room's last message
-          items:
-            $ref: '#/components/schemas/DeskRoomChange'
-          type: array
-        changes_before:
-          description: of the room's texts, since the message before
-          items:
-            $ref: '#/components/schemas/DeskRoomChange'
-          type: array
         earlier:
           description: the versions before this one, oldest first
           items:
@@ -6871,7 +6830,7 @@ components:
           description: the pool writes the newest format
           type: boolean
         format:
-          description: format of the data that the pool writes, such as 0.3
+          description: format of the data that the pool writes, such as 0.8
           type: string
         newest_format:
           description: format that the version of the answering node can write
@@ -7526,7 +7485,7 @@ paths:
           name: csv
           schema:
             type: boolean
-        - description: 'with csv: add the column Via'
+        - description: 'without effect: a CSV file always has the column Via'
           in: query
           name: via
           schema:
@@ -8278,8 +8237,6 @@ paths:
                 format: binary
                 type: string
           description: one JSON object per line
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make the leader write a backup to its configured destination; answers with lines of progress, then the result
@@ -9326,6 +9283,11 @@ paths:
           name: before
           schema:
             type: string
+        - description: 'true: also search the contents of files'
+          in: query
+          name: file_contents
+          schema:
+            type: string
         - description: the id of one room
           in: query
           name: room
@@ -9334,11 +9296,6 @@ paths:
         - description: the query
           in: query
           name: text
-          schema:
-            type: string
-        - description: 'true: also search the contents of files'
-          in: query
-          name: file_contents
           schema:
             type: string
       responses:
@@ -9418,14 +9375,19 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room
           in: query
           name: withhold_room
           schema:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
           in: query
           name: without_policy_matches
           schema:
@@ -9442,7 +9404,25 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            format: int64
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
+        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf
           in: query
           name: format
           schema:
@@ -9460,45 +9440,27 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
+        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
           in: query
           name: version
           schema:
-            format: int64
-            type: integer
+            enum:
+              - "3"
+              - "4"
+              - "5"
+              - "6"
+              - "7"
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
           schema:
             type: string
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
-          in: query
-          name: filter
-          schema:
-            type: string
-        - description: 'with filter: how many messages on either side of a hit; default 10'
-          in: query
-          name: around
-          schema:
-            format: int64
-            type: integer
-        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
-          in: query
-          name: withhold_message
-          schema:
-            items:
-              type: string
-            type: array
       responses:
         "200":
           content:
@@ -9551,14 +9513,19 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room
           in: query
           name: withhold_room
           schema:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
           in: query
           name: without_policy_matches
           schema:
@@ -9575,28 +9542,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
-          in: query
-          name: selected_only
-          schema:
-            type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
-          in: query
-          name: version
-          schema:
-            format: int64
-            type: integer
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
           in: query
           name: filter
           schema:
@@ -9607,13 +9553,34 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason'
           in: query
           name: withhold_message
           schema:
             items:
               type: string
             type: array
+        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
+          in: query
+          name: selected_only
+          schema:
+            type: boolean
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
+          in: query
+          name: version
+          schema:
+            enum:
+              - "3"
+              - "4"
+              - "5"
+              - "6"
+              - "7"
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -9660,14 +9627,19 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room
           in: query
           name: withhold_room
           schema:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
           in: query
           name: without_policy_matches
           schema:
@@ -9684,7 +9656,25 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            format: int64
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
+        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf
           in: query
           name: format
           schema:
@@ -9702,17 +9692,22 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
+        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
           in: query
           name: version
           schema:
-            format: int64
-            type: integer
+            enum:
+              - "3"
+              - "4"
+              - "5"
+              - "6"
+              - "7"
+            type: string
         - description: a new id of your choice, for GET /downloads/{download}
           in: query
           name: download
@@ -9723,29 +9718,6 @@ paths:
           name: purpose
           schema:
             type: string
-        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
-          in: query
-          name: hold
-          schema:
-            type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
-          in: query
-          name: filter
-          schema:
-            type: string
-        - description: 'with filter: how many messages on either side of a hit; default 10'
-          in: query
-          name: around
-          schema:
-            format: int64
-            type: integer
-        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
-          in: query
-          name: withhold_message
-          schema:
-            items:
-              type: string
-            type: array
       responses:
         "200":
           content:
@@ -10983,8 +10955,6 @@ paths:
                 format: binary
                 type: string
           description: one JSON object per line
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result
@@ -11652,11 +11622,13 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: a proof in the second format, which needs the texts of the feed too
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give true'
           in: query
           name: texts
           schema:
-            type: boolean
+            enum:
+              - "true"
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -12818,8 +12790,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Transfer the leadership
@@ -13117,8 +13087,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Add a node as a standby or as a voter; a voter gets its vote after it has caught up
@@ -13149,8 +13117,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a node
@@ -13181,8 +13147,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a voter a standby; refused if the other voters need it
@@ -13213,8 +13177,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a drained node accept clients again
@@ -13244,8 +13206,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left. Refused if no other node can take the clients or the leadership; what_if checks that too
@@ -13276,8 +13236,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a standby a voter; waits until it has caught up
@@ -13308,8 +13266,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too
@@ -13346,8 +13302,6 @@ paths:
               schema:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
-        "307":
-          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do
@@ -13418,16 +13372,11 @@ paths:
             items:
               type: string
             type: array
-        - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
+        - description: 'false: only messages. By default there are also entries for names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
           name: all_texts
           schema:
             type: boolean
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
         - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
           in: query
           name: hold
@@ -13438,6 +13387,11 @@ paths:
           name: file_contents
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -13535,16 +13489,11 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
+        - description: 'false: only messages. By default there are also entries for names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
           name: all_texts
           schema:
             type: boolean
-        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
-          in: query
-          name: purpose
-          schema:
-            type: string
         - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
           in: query
           name: hold
@@ -13560,6 +13509,11 @@ paths:
           name: csv
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -14331,12 +14285,12 @@ paths:
           name: keep_alive
           schema:
             type: boolean
-        - $ref: '#/components/parameters/IdempotencyKey'
         - description: name of the node that shall answer, as behind a load balancer
           in: query
           name: node
           schema:
             type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
           content:
@@ -15153,7 +15107,7 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: changes of the room's name, topic and description are entries, and not fields of the messages
+        - description: 'false: only messages. By default changes of the name, topic and description are entries too'
           in: query
           name: all_texts
           schema:
@@ -15391,7 +15345,7 @@ paths:
           name: csv
           schema:
             type: boolean
-        - description: 'with csv: add the column Via'
+        - description: 'without effect: a CSV file always has the column Via'
           in: query
           name: via
           schema:
@@ -15649,7 +15603,7 @@ paths:
           name: csv
           schema:
             type: boolean
-        - description: 'with csv: add the column Via'
+        - description: 'without effect: a CSV file always has the column Via'
           in: query
           name: via
           schema:
@@ -16233,7 +16187,7 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give true'
           in: query
           name: cover
           schema:
@@ -16564,6 +16518,11 @@ paths:
           name: enabled
           schema:
             type: boolean
+        - description: only guests, or only the others
+          in: query
+          name: guests
+          schema:
+            type: boolean
         - description: return principals as objects with details, not as strings
           in: query
           name: as_object
@@ -16592,11 +16551,6 @@ paths:
           name: pool
           schema:
             type: string
-        - description: only guests, or only the others
-          in: query
-          name: guests
-          schema:
-            type: boolean
       responses:
         "200":
           content:
@@ -17433,21 +17387,19 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give true'
           in: query
           name: cover
           schema:
             type: boolean
-        - description: of the report; use 3. 2 lacks indirect access and refused attempts, and is for release 0.4. The default, 1, lacks all lists for examiners, and is for release 0.3
+        - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 3'
           in: query
           name: version
           schema:
             enum:
-              - "1"
-              - "2"
               - "3"
             type: string
-        - description: 'with since: of the time before the period, include only what decides who may read which room. It implies version 3, and needs parley-verify 0.5'
+        - description: 'with since: of the time before the period, include only what decides who may read which room'
           in: query
           name: short
           schema:

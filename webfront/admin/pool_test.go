@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -146,13 +147,13 @@ func TestMembership(t *testing.T) {
 	f := newFixture(t, func(o *core.Options) {
 		o.Relay = func(w http.ResponseWriter, _ *http.Request, to adminapi.Member) {
 			relayedTo = to.ID
-			w.WriteHeader(http.StatusAccepted)
+			answer.WriteProblem(w, chat.Refuse(chat.CodeConflict, "the other node refuses"))
 		}
 	})
 	wantRelayedToN2 := func(method, path string) {
 		t.Helper()
 		relayedTo = ""
-		if w := f.do(method, path, ""); w.Code != http.StatusAccepted || relayedTo != "n2" {
+		if w := f.do(method, path, ""); w.Code != http.StatusConflict || relayedTo != "n2" {
 			t.Errorf("%s %s: status %d, passed on to %q", method, path, w.Code, relayedTo)
 		}
 	}

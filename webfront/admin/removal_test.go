@@ -451,18 +451,18 @@ func TestHoldDuringRemoval(t *testing.T) {
 	p.has("secret")
 }
 
-// The events of release 0.2 have no salt, and its searches have their words in the event itself.
+// The events of release 0.2 have no salt.
 func TestRemovalOfMessagesOfRelease02(t *testing.T) {
 	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.town()
 	p := f.place("Desk", true)
 	p.correct(p.say("alice", "secret"), "public")
-	p.search("bob", "secret")
+	search := p.search("bob", "secret")
 	p.say("bob", "rude")
 	f.pool.RaiseFormat(t, event.NewestFormat)
 	p.takes(2, rm, `{"filter":"secret"}`)
 	want[adminapi.Removed](f, 200, "DELETE", "/rooms/Desk", "")
-	p.erased()
+	p.erased(search)
 }
 
 func TestMessageShowsAllTexts(t *testing.T) {

@@ -408,7 +408,7 @@ func TestAdminPortIsNew(t *testing.T) {
 	api := s.serve(s.api)
 	moved := s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(404)
-		fmt.Fprintf(w, `{"status":404,"code":"not_found","detail":%q}`, adminapi.Elsewhere)
+		fmt.Fprintf(w, `{"status":404,"code":"not_found","cause":"other_address","detail":%q}`, adminapi.Elsewhere)
 	}))
 	file := s.dir.Nodes[0].Config
 	text, err := os.ReadFile(file)

@@ -22,8 +22,8 @@ var (
 var Via = Option{Name: "via", Kind: Switch, Help: "without effect: --csv always writes the credential of each read"}
 
 // AllTexts is an option of the compliance searches.
-var AllTexts = Option{Name: "all-texts", Kind: Flag, Query: true, Default: "true",
-	Help: "also list what is no message, such as topics and blocked texts"}
+var AllTexts = Option{Name: "all-texts", Kind: Flag, Query: true,
+	Help: "also list what is no message, such as topics and blocked texts; on unless you give --all-texts=false"}
 
 var fileContents = Option{Name: "file-contents", Kind: Switch, Query: true,
 	Help: "also find the words in the contents of files, and show excerpts"}
