@@ -504,31 +504,41 @@ func TestRemovedAfterTheCase(t *testing.T) {
 	}
 }
 
-// early writes the files as the first version of parley did, without imported messages.
-type early struct{ compliance.Adapter }
+// writtenBy02 writes the files as release 0.2 did, or as the first version did, without imported messages.
+type writtenBy02 struct {
+	compliance.Adapter
+	first bool
+}
 
-func (a early) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
-	for older, ok := cut.Older(); ok; older, ok = older.Older() {
+func (a writtenBy02) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error],
+) (compliance.Receipt, error) {
+	cut = cut.In02()
+	for older, ok := cut.Older(); ok && a.first; older, ok = older.Older() {
 		cut = older
 	}
 	return a.Adapter.Deliver(ctx, cut, run)
 }
 
-// No earlier version wrote cases, so one without imported messages is incomplete.
+// No version before 0.2 wrote cases, so even one of the first format is incomplete without imported messages.
 func TestCaseWithoutImported(t *testing.T) {
 	w, _ := adaptertest.Scene()
 	adaptertest.Late(w)
 	adaptertest.Imported(w)
 	l := newLedger(t, w, 0)
-	for _, k := range []compliance.Kind{csv.Kind, eml.Kind, actiance.Kind, lyncxml.Kind} {
-		mk := k.New
-		k.New = func(env compliance.Env, o *compliance.Options) (compliance.Adapter, error) {
-			a, err := mk(env, o)
-			return early{a}, err
-		}
-		dir, key := l.export(t, &k, nil, nil, 1, w.Head())
-		if r, err := proof.Verify(dir, nil, key); err != nil || len(r.Findings) == 0 {
-			t.Errorf("%s: nothing is found: %v %+v", k.Name, err, r)
+	for _, today := range []compliance.Kind{csv.Kind, eml.Kind, actiance.Kind, lyncxml.Kind} {
+		for _, withoutImported := range []bool{false, true} {
+			k := today
+			k.New = func(env compliance.Env, o *compliance.Options) (compliance.Adapter, error) {
+				a, err := today.New(env, o)
+				return writtenBy02{a, withoutImported}, err
+			}
+			dir, key := l.export(t, &k, nil, nil, 1, w.Head())
+			relabel(t, dir, proof.FormatCase, "")
+			r, err := proof.Verify(dir, nil, key)
+			noError(t, err)
+			if len(r.Findings) > 0 != withoutImported {
+				t.Errorf("%s, without imported messages: %t: the findings are %v", k.Name, withoutImported, r.Findings)
+			}
 		}
 	}
 }

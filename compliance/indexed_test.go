@@ -2,6 +2,7 @@ package compliance_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -272,7 +273,7 @@ func TestIndexedSelectionHasWhatTheCompleteCaseHas(t *testing.T) {
 				paged, _ := l.exportPeriod(t, formats[i%len(formats)], q)
 				l.page = false
 				top, pages := withPage(t, paged, key)
-				if verified(t, top, key); !strings.Contains(pages, "That the server’s index is right") {
+				if verified(t, top, key); !strings.Contains(pages, "That the server's index of its records is right") {
 					t.Error("the page does not say what its reader relies on")
 				}
 
@@ -291,8 +292,8 @@ func TestIndexedSelectionHasWhatTheCompleteCaseHas(t *testing.T) {
 	}
 }
 
-// checkHidden checks that a selection names only the rooms and people of its events and of its question, and that it
-// has no hash of an event that would confirm a guess or give the salts of the index away.
+// checkHidden checks that a selection names only the rooms and people of its events and of its question, and who erased
+// its messages. It must have no hash of an event that would confirm a guess or give the salts of the index away.
 func (l *ledger) checkHidden(t *testing.T, dir fstest.MapFS, selected []event.Offset) {
 	t.Helper()
 	var all []byte
@@ -304,6 +305,11 @@ func (l *ledger) checkHidden(t *testing.T, dir fstest.MapFS, selected []event.Of
 		entry := l.entries[o-1]
 		room, _ := l.State().Room(l.events[o-1].Room) // the name of a direct conversation has its members
 		allowed = slices.Concat(allowed, entry.Stored(0), entry.Label(0), entry.Body(0), []byte(room.Info.Name))
+	}
+	var vouched proof.Vouched
+	noError(t, json.Unmarshal(dir[proof.FileContext].Data, &vouched))
+	for _, erased := range vouched.Erasures {
+		allowed = append(allowed, erased.By...)
 	}
 	hashes := slices.Concat(dir[proof.FileIndex].Data, dir[proof.FileTree].Data)
 	for _, e := range l.events {

@@ -130,7 +130,7 @@ func TestCaseWithRooms(t *testing.T) {
 	}
 	cover := o.cover(&csv.Kind, compliance.Asked{People: []string{"alice"}, WithRooms: true})
 	if !strings.Contains(cover, "received or read in rooms: 4 messages") ||
-		!strings.Contains(cover, "Which messages the chosen people received.") {
+		!strings.Contains(cover, "Which messages these people received.") {
 		t.Errorf("the cover is %s", cover)
 	}
 }

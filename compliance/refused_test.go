@@ -170,12 +170,13 @@ func TestRefusedMail(t *testing.T) {
 		if at := all.Slowest(w.Head()); at != 0 {
 			t.Errorf("messages up to event %d may be purged, although some were refused", at)
 		}
-		submit(&chat.ResumeFeed{Feed: "mail"})
+		w.RaiseFormat(event.NewestFormat)
+		w.Must(trusted(&chat.ReleaseFeed{Feed: "mail", Mails: feedOf(w, "mail").Refused, Reason: "printed"}))
 		if at := all.Slowest(w.Head()); at != last {
 			t.Errorf("after the release, messages up to event %d may be purged; want %d", at, last)
 		}
 		if fd, _ := w.State().Feed("mail"); fd.Refused != 0 {
-			t.Error("resuming the feed does not end the warning")
+			t.Error("the release does not end the warning")
 		}
 	}
 }

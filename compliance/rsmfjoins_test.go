@@ -1,15 +1,19 @@
 package compliance_test
 
 import (
+	"archive/zip"
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
+
+	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance"
 	"parley/compliance/adaptertest"
@@ -182,6 +186,36 @@ func TestRSMFWithFalsePresenceIsNotProven(t *testing.T) {
 		report, err := proof.Verify(dir, nil, key)
 		noError(t, err)
 		if !strings.Contains(fmt.Sprint(report.Findings), name) {
+			t.Errorf("with %s: %v", wrong, report.Findings)
+		}
+	}
+}
+
+// Release 0.5 wrote RSMF files without joins and leaves.
+func TestEarlierRSMFIsComparedWithTheEvents(t *testing.T) {
+	stored, err := zip.OpenReader("../cmd/parley-verify/testdata/page3-rsmf.zip")
+	noError(t, err)
+	defer stored.Close()
+	_, public := signer(t)
+	key, err := note.NewVerifier(public)
+	noError(t, err)
+	name := boardFile("2026-01-03")
+	for wrong, isFound := range map[string]bool{`"type":"message"`: false, `"type":"join"`: true} {
+		dir := fstest.MapFS{}
+		for _, f := range stored.File {
+			if inProof, ok := strings.CutPrefix(f.Name, proof.PageDir+"/"); ok {
+				data, err := fs.ReadFile(stored, f.Name)
+				noError(t, err)
+				dir[inProof] = &fstest.MapFile{Data: data}
+			}
+		}
+		f := rsmfFiles(t, dir)[name]
+		f.zipped[manifestName] = bytes.Replace(f.zipped[manifestName], []byte(`"type":"message"`), []byte(wrong), 1)
+		dir[name].Data = f.assemble(t)
+		rehash(t, dir)
+		report, err := proof.Verify(dir, nil, key)
+		noError(t, err)
+		if strings.Contains(fmt.Sprint(report.Findings), name) != isFound {
 			t.Errorf("with %s: %v", wrong, report.Findings)
 		}
 	}

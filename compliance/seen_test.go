@@ -68,7 +68,7 @@ func (s *stage) play(raise bool) {
 	s.change(func(i *event.RoomInfo) { i.Topic = seen[0] })
 	s.post(chat.Post{Text: "good morning", RTF: `{\rtf1 \'66ix the rate\par{\v hidden words}}`})
 	if raise {
-		s.raise()
+		s.RaiseFormat(event.Format03) // the golden files have this event
 	}
 	s.post(chat.Post{Text: "the same", RTF: `{\rtf1\b the same}`})
 	s.post(chat.Post{Text: "see https://a.test/", Links: []event.Link{{Kind: event.LinkURL, URI: "https://a.test/", Name: "https://a.test/"}}})

@@ -49,13 +49,13 @@ func findings(t *testing.T, dir fstest.MapFS, key note.Verifier, name string, da
 	return strings.Trim(fmt.Sprint(r.Findings), "[]")
 }
 
-// Each hash in a selection covers a salt that the receiver does not get, wherever the pool began to write salts. If all events
-// have one, each selected event has its path in the signed tree.
+// Each hash in a selection covers a salt that the receiver does not get, or only events that have a salt, wherever the
+// pool began to write salts. Only the path of the index's root can need others, each of more events than follow it.
 func TestSelectionHasNoHashToGuess(t *testing.T) {
 	w, _ := adaptertest.Scene()
 	adaptertest.Late(w)
 	for from := event.Offset(0); from <= w.Head(); from += 1 + from/4 {
-		l := saltedLedger(t, w, 0, from)
+		l := saltedLedger(t, w, 0, from).withIndex(t)
 		for _, person := range []event.Principal{adaptertest.Alice, adaptertest.Bob} {
 			dir, key := l.exportAs(t, &jsonl.Kind, nil, compliance.Asked{First: 1, People: []string{string(person)}, SelectedOnly: true}, w.Head())
 			r, all, old := verified(t, dir, key), received(t, dir), 0
@@ -73,7 +73,11 @@ func TestSelectionHasNoHashToGuess(t *testing.T) {
 			var walk func(lo, hi int64)
 			walk = func(lo, hi int64) {
 				h := l.root(lo, hi)
-				if hi-lo < int64(len(l.events)) && shows(all, h[:]) && !slices.ContainsFunc(l.events[lo:hi], func(e event.Envelope) bool { return e.Salted && hidden(e) }) {
+				hasSecret := slices.ContainsFunc(l.events[lo:hi], func(e event.Envelope) bool {
+					return e.Salted && hidden(e)
+				})
+				isOnPathOfRoot := hi-lo > int64(len(l.events))-hi-1
+				if shows(all, h[:]) && !l.events[lo].Salted && !hasSecret && !isOnPathOfRoot {
 					t.Errorf("salts from %d: the case of %s has the hash of the events %d to %d", from, person, lo+1, hi)
 				}
 				if k := int64(1); hi-lo > 1 {
@@ -145,7 +149,7 @@ func TestSelectionAfterARotation(t *testing.T) {
 	}
 }
 
-// A pool that signs a selection with another text than the signed log has is found out.
+// A pool writes no selection with another text than its signed log has.
 func TestSelectionOfAnotherLog(t *testing.T) {
 	w, _ := adaptertest.Scene()
 	at := post(w, "yes")
@@ -155,8 +159,9 @@ func TestSelectionOfAnotherLog(t *testing.T) {
 	p.Text, e.Event = "no", &p
 	forged.add(t, e, l.events[at-2].Chain)
 	l.events[at-1].Event, l.entries[at-1] = &p, forged.entries[0] // its leaf stays
-	dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: []string{"alice"}, SelectedOnly: true}, w.Head())
-	if got := findings(t, dir, key, "none", nil); !strings.Contains(got, "not of the log that the pool signed") {
+	l.refusal = new(error)
+	l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: []string{"alice"}, SelectedOnly: true}, w.Head())
+	if got := fmt.Sprint(*l.refusal); !strings.Contains(got, "does not agree with the audit log") {
 		t.Error(got)
 	}
 }

@@ -259,7 +259,7 @@ func TestCoverOfOtherRoomsFilesAndFormerAddresses(t *testing.T) {
 		t.Errorf("the cover has the placeholder, or lacks the former address: %q",
 			regexp.MustCompile("<dt>.*|.*parked.*").FindAllString(pages, -1))
 	}
-	if !strings.Contains(pages, "uploaded in other rooms: <b>1</b>") {
+	if !strings.Contains(pages, "because they belong to other rooms: 1.") {
 		t.Error("the cover does not count the file of the other room")
 	}
 }

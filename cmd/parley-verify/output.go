@@ -68,8 +68,11 @@ func printVerdict(w io.Writer, r *proof.Report, v *verdict.Verdict) {
 	if r.Supervision != nil { // its text begins with COMPLETE
 		fmt.Fprintln(w, r.Supervision.Text)
 	}
-	fmt.Fprintln(w, plain.Line(fmt.Sprintf("%s: %s. %s %s", v.Result, subjectOf(r), summary,
-		strings.Join(v.Selection, " "))))
+	line := fmt.Sprintf("%s: %s. %s", v.Result, subjectOf(r), summary)
+	for _, selected := range v.Selection {
+		line += " " + strings.TrimSuffix(selected, ".") + "."
+	}
+	fmt.Fprintln(w, plain.Line(line))
 	list := func(label string, items []string) {
 		for _, item := range items {
 			fmt.Fprintf(w, "%s: %s\n", label, plain.Line(item))

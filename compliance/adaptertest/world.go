@@ -63,7 +63,7 @@ func (w *World) RaiseFormat(format string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.now += 1e9
-	meta := event.Meta{By: admin, Salted: w.state.SaltsEvents()}
+	meta := event.Meta{By: "admin:test", Salted: w.state.SaltsEvents()}
 	if err := w.commit([]event.Draft{{Meta: meta, Event: &event.FormatRaised{Format: format}}}); err != nil {
 		panic(fmt.Sprintf("raise the format to %s: %v", format, err))
 	}
