@@ -1,62 +1,140 @@
 package main
 
 import (
+	"archive/zip"
+	"io/fs"
+	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/internal/testutil/released"
 )
 
-// The proofs and cases that each release made, in all formats, stay valid.
+// provenInPart matches the stored proofs, as FIXTURE/NAME, whose format or content leaves a gap.
+var provenInPart = regexp.MustCompile(`^all-0\.1\.0/|/0\.1-feed$|/feed-retired$|/0\.[34]-(selection|custodian)|` +
+	`-for-0\.4\.zip$|-without-index\.zip$`)
+
+// The proofs and cases that each release made, in all formats, keep their verdicts.
 func TestProofsOfReleases(t *testing.T) {
-	for _, version := range released.Versions {
-		old := released.UnpackAll(t, version)
-		proofs, err := filepath.Glob(filepath.Join(old, "proofs", "*"))
-		if err != nil || len(proofs) < 5 {
-			t.Fatalf("%s: %v, %v", version, proofs, err)
-		}
-		for _, dir := range proofs {
-			verdict := "proven"
-			switch filepath.Base(dir) {
-			case "supervision.zip":
+	for _, fixture := range released.Fixtures() {
+		old := fixture.Unpack(t)
+		for _, path := range proofsIn(t, old) {
+			name := fixture.Name() + "/" + filepath.Base(path)
+			verdict := "proven:"
+			if strings.HasSuffix(name, "/supervision.zip") {
 				verdict = "COMPLETE"
-			case "feed-retired":
-				verdict = "proven in part"
+			} else if provenInPart.MatchString(name) {
+				verdict = "proven in part:"
 			}
-			code, out, errs := verify("--key", filepath.Join(old, "pool.vkey"), dir)
+			code, out, errs := verify("--key", filepath.Join(old, "pool.vkey"), path)
 			if code != 0 || !strings.HasPrefix(out, verdict) {
-				t.Errorf("%s, %s: exit code %d\n%s%s", version, filepath.Base(dir), code, out, errs)
+				t.Errorf("%s: exit code %d, want %q\n%s%s", name, code, verdict, out, errs)
 			}
 		}
 	}
 }
 
-// Zip files keep their verdicts. The program of release 0.3.0 wrote those with its number, and page2.zip and
+func proofsIn(t *testing.T, fixture string) []string {
+	t.Helper()
+	proofs, err := filepath.Glob(filepath.Join(fixture, "proofs", "*"))
+	if err != nil || len(proofs) == 0 {
+		t.Fatalf("%s has no proofs: %v", fixture, err)
+	}
+	return proofs
+}
+
+// formatName matches the name of a format of proofs, pages or keys, as Go and JSON quote it.
+var formatName = regexp.MustCompile(`"parley-[a-z]+/\d+"`)
+
+// A format that no release has written yet needs a zip file in testdata, with a row in storedZips.
+func TestStoredProofsHaveEveryFormat(t *testing.T) {
+	var stored []string
+	for _, fixture := range released.Fixtures() {
+		for _, path := range proofsIn(t, fixture.Unpack(t)) {
+			stored = append(stored, formatsOfProof(t, path)...)
+		}
+	}
+	for _, c := range storedZips {
+		stored = append(stored, formatsOfProof(t, "testdata/"+c.zip+".zip")...)
+	}
+	known := formatsInFiles(t, os.DirFS("../../compliance/proof"), func(name string) bool {
+		return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+	})
+	for _, format := range known {
+		if !slices.Contains(stored, format) {
+			t.Errorf("the verifier knows the format %s, but no stored proof has it", format)
+		}
+	}
+	for _, format := range stored {
+		if !slices.Contains(known, format) {
+			t.Errorf("a stored proof has the format %s, but compliance/proof does not name it", format)
+		}
+	}
+}
+
+// formatsOfProof returns the formats that a directory or a zip file names.
+func formatsOfProof(t *testing.T, path string) []string {
+	t.Helper()
+	files := os.DirFS(path)
+	if strings.HasSuffix(path, ".zip") {
+		archive, err := zip.OpenReader(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer archive.Close()
+		files = archive
+	}
+	return formatsInFiles(t, files, func(name string) bool { return strings.HasSuffix(name, ".json") })
+}
+
+func formatsInFiles(t *testing.T, files fs.FS, isWanted func(name string) bool) (formats []string) {
+	t.Helper()
+	err := fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || !isWanted(name) {
+			return err
+		}
+		content, err := fs.ReadFile(files, name)
+		formats = append(formats, formatName.FindAllString(string(content), -1)...)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return formats
+}
+
+// storedZips keep their verdicts. The program of release 0.3.0 wrote those with its number, and page2.zip and
 // page2-selection.zip fix the format parley-page/2. Those named page3 fix parley-page/3 and parley-case/4, with a
 // withheld room, an attachment, a renamed custodian and a message that he only read.
 // selection4.zip fixes parley-selection/4 and its page. case6.zip and selection6.zip fix parley-case/6,
 // parley-selection/6 and parley-page/5, with terms, a mention, a withheld message and a withheld room. Earlier releases
 // wrote no zip files.
+var storedZips = []struct {
+	zip, key string
+	want     []string
+}{
+	{"v0.3.0-case", "v0.3.0", []string{"proven: case as csv", "Nothing is missing from what was selected"}},
+	{"v0.3.0-selection", "v0.3.0", []string{"proven in part: case as csv"}},
+	{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: case as jsonl"}}, // RTF in each East Asian code page
+	{"page2", "page2", []string{"proven: case as csv", "or written by others in their direct conversations (1)",
+		"messages by others: 3 in direct conversations", "Who was in the selected groups",
+		`An earlier owner of "ann@example.com" is not included`, "Which addresses belong to one person"}},
+	{"page2-selection", "page2", []string{"proven in part: case as csv", "gap: An earlier owner"}},
+	{"page3-rsmf", "page3", []string{"case as rsmf", "Which addresses belong to one person",
+		"withheld a room with 1 message"}},
+	{"page3-eml", "page3", []string{"case as eml", "14 received or read in rooms", "withheld a room with 1 message"}},
+	{"selection4", "selection4", []string{"proven: case as csv", "the server's index of its records is right",
+		"may lack the record of that search", "withheld a room with 4 messages"}},
+	{"case6", "case6", []string{"proven: case as csv", "Only listed: 4", "privilege-log.csv"}},
+	{"selection6", "case6", []string{"proven: case as rsmf", "Only listed: 4", "privilege-log.csv"}},
+}
+
 func TestZipsOfReleases(t *testing.T) {
-	for _, c := range []struct {
-		zip, key string
-		want     []string
-	}{
-		{"v0.3.0-case", "v0.3.0", []string{"proven: case as csv", "nothing missing that this filter selects"}},
-		{"v0.3.0-selection", "v0.3.0", []string{"proven in part: case as csv"}},
-		{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: case as jsonl"}}, // RTF in each East Asian code page
-		{"page2", "page2", []string{"proven: case as csv", "or written by others in their direct conversations (1)",
-			"3 messages are by others", `were the members of group "Traders"`,
-			`left out: an earlier owner of "ann@example.com"`, "which addresses belong to one author"}},
-		{"page2-selection", "page2", []string{"proven in part: case as csv", "left out: an earlier owner"}},
-		{"page3-rsmf", "page3", []string{"case as rsmf", "are one participant", "withheld: 1 message"}},
-		{"page3-eml", "page3", []string{"case as eml", "read by them in rooms (2)", "withheld: 1 message"}},
-		{"selection4", "selection4", []string{"proven: case as csv", "nothing else missing that this filter selects",
-			"rests on the index", "not covered: searches", "withheld: "}},
-		{"case6", "case6", []string{"proven: case as csv", "listed without their texts: 4", "privilege log"}},
-		{"selection6", "case6", []string{"proven: case as rsmf", "listed without their texts: 4", "privilege log"}},
-	} {
+	nothingMissing := regexp.MustCompile(`Nothing (else )?is missing`)
+	for _, c := range storedZips {
 		code, out, errs := verify("--key", "testdata/"+c.key+".vkey", "testdata/"+c.zip+".zip")
 		words := strings.Join(strings.Fields(out), " ")
 		for _, want := range append(c.want, "the page says what the events say") {
@@ -64,7 +142,7 @@ func TestZipsOfReleases(t *testing.T) {
 				t.Errorf("%s: exit code %d, want %q in\n%s%s", c.zip, code, want, out, errs)
 			}
 		}
-		if strings.HasSuffix(c.zip, "selection") && strings.Contains(words, "nothing missing") {
+		if strings.HasSuffix(c.zip, "selection") && nothingMissing.MatchString(words) {
 			t.Errorf("%s cannot show that nothing is missing:\n%s", c.zip, out)
 		}
 	}

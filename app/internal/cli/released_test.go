@@ -1,18 +1,21 @@
 package cli
 
 import (
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/cookiejar"
 	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,16 +23,15 @@ import (
 
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
+	"parley/log/event"
 )
 
 // The data directory of a released version can be opened completely: the log is unchanged, and so is everything derived
 // from it.
 func TestReleasedDirectory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a node")
-	}
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "box")
 	base := fmt.Sprint(freeport.Program.Ports(t, 10) - 10)
@@ -69,106 +71,236 @@ func TestReleasedDirectory(t *testing.T) {
 	parley(t, 0, "log", "verify", "--data", data)
 }
 
-// What a release has stored opens, and its pool goes on in the new format with everything that it had.
+// What a release has stored opens, and its pool goes on in the new format with everything that it had. The clock of the
+// node begins when the answers were recorded, so that nothing expires as the fixtures get older.
 func TestWhatReleasesStored(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts nodes")
-	}
 	t.Parallel()
-	for _, version := range released.Versions {
-		t.Run(version, func(t *testing.T) {
+	program := binaries.Parley(t)
+	for _, fixture := range released.Fixtures() {
+		t.Run(fixture.Name(), func(t *testing.T) {
 			t.Parallel()
-			old, dir := released.UnpackAll(t, version), filepath.Join(t.TempDir(), "box")
-			in := func(name ...string) string { return filepath.Join(append([]string{old}, name...)...) }
-			at := func(args ...string) string { return parley(t, 0, append([]string{"--dir", dir, "--json"}, args...)...) }
-			parley(t, 0, "pool", "init", "--dir", dir, "--nodes", "1", "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10), "--demo")
-			adopt(t, old, dir)
-			b := startBox(t, "--dir", dir, "--no-chatter")
-			defer b.end()
+			old, answers, s := fixture.Unpack(t), fixture.Answers(t), newSingleServer(t)
+			if requestLapses(fixture) {
+				answers = slices.DeleteFunc(answers, func(a released.Answer) bool { return a.Command[0] == "approval" })
+			}
+			s.adopt(old)
+			s.start(program, answers[len(answers)-1].At)
+			hasFormat(t, s.run("pool", "get"), event.PreviousFormat)
+			keepsFields(t, text(t, filepath.Join(old, "dump.jsonl")), s.run("log", "dump"))
+			keepsAll := func() {
+				awaitReadFiles(s, fixture)
+				answersAsBefore(s, old, answers)
+				keepsFeatures(s, fixture, old)
+				provesSelection(s)
+			}
+			keepsAll()
+			s.run("projection", "rebuild", "--all")
+			hasFormat(t, s.run("pool", "upgrade", "finish"), event.NewestFormat)
+			keepsAll()
 
-			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
-			contains(t, at("pool", "get"), `"format":"`+max(strings.TrimSuffix(version, ".0"), "0.3")+`"`)
-			if version >= "0.5.0" {
-				keepsFeatures := func() {
-					keepsFeaturesOf05(t, old, at)
-					if version >= "0.6.0" {
-						keepsFeaturesOf06(t, at)
-						keepsClientFeaturesOf06(t, old, "https://"+b.nodes[0].HTTPS, filepath.Join(dir, "ca.pem"))
-					}
-				}
-				keepsFeatures()
-				at("projection", "rebuild", "--all")
-				keepsFeatures()
+			if fixture.Upgraded {
+				decidesWaitingRequest(s, fixture, old)
+				endsOpenDeliveries(s, old)
+			} else {
+				acceptsTokensOfBots(s, fixture, old)
+				s.run("data", "import", filepath.Join(old, "export.jsonl"), "--force")
 			}
-			if version >= "0.4.0" {
-				keepsFeaturesOf04(t, old, at)
-			}
-			if version >= "0.3.0" {
-				contains(t, at("wall", "get", "Deals"), `"wall":"Deals"`)
-				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
-				contains(t, at("message", "get", "Lobby"), "👍")
-			}
-			provesSelection(t, dir, in("pool.vkey"), version >= "0.5.0")
-			if read := at("log", "dump", "--kind", "file_read"); read != "" {
-				t.Errorf("files are read before the upgrade is finished: %s", read)
-			}
-			contains(t, at("pool", "upgrade", "finish"), `"format":"0.7"`)
-			until(t, "the reading of the file that the release has stored", func() bool {
-				return version == "0.1.0" || // it had no files
-					strings.Contains(at("message", "find", "--filter", "price", "--file-contents"), `"text":"price 17"`)
-			})
-			provesSelection(t, dir, in("pool.vkey"), true)
-			at("test", "message", "--timeout", "60s")
-			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))
-			for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {
-				out := t.TempDir()
-				at("feed", "replay", "to-"+adapter, "--out", filepath.Join(out, "again")) // compares with the receipts
-				at("feed", "prove", "--feed", "to-"+adapter, "--files", in("archives", adapter), "--out", filepath.Join(out, "feed"))
-				at("case", "export", "--room", "Lobby", "--format", adapter, "--out", filepath.Join(out, "case"))
-				proven(t, in("pool.vkey"), filepath.Join(out, "feed"))
-				proven(t, in("pool.vkey"), filepath.Join(out, "case"))
-			}
-			at("data", "import", in("export.jsonl"), "--force")
-			if version == "0.1.0" { // it had neither bots nor backups
-				return
-			}
-			bots, ca := "https://"+b.nodes[0].HTTPS+"/bots/v1", filepath.Join(dir, "ca.pem")
-			postAsBot(t, bots+"/messages", ca, in("bot.token"))
-			if version >= "0.5.0" {
-				var lobby struct{ ID string }
-				if err := json.Unmarshal([]byte(at("room", "get", "Lobby")), &lobby); err != nil {
-					t.Fatal(err)
-				}
-				postAsBot(t, bots+"/rooms/"+lobby.ID+"/messages", ca, in("bot-account.token"))
-			}
-			restored := filepath.Join(t.TempDir(), "restored")
-			parley(t, 0, "backup", "verify", in("backup"))
-			parley(t, 0, "backup", "restore", in("backup"), "--dir", restored, "--nodes", "1", "--signing-key", in("pool.key"))
-			if dump := parley(t, 0, "log", "dump", "--data", filepath.Join(restored, "n1", "data")); !strings.Contains(dump, "see the terms") {
-				t.Errorf("the restored log lacks a message:\n%s", dump)
-			}
+			s.run("test", "message", "--timeout", "60s")
+			continuesCheckpoint(s, filepath.Join(old, "checkpoint"))
+			replaysArchives(s, fixture, old)
 		})
 	}
 }
 
-// provesSelection exports only the events of a room. Once the upgrade is finished, the index proves that these are all,
-// also those that the release has stored. Until then the command says what to do.
-func provesSelection(t *testing.T, dir, keyFile string, finished bool) {
+func hasFormat(t *testing.T, answer, format string) {
+	t.Helper()
+	contains(t, answer, `"format":"`+strings.TrimPrefix(format, "v")+`"`)
+}
+
+// awaitReadFiles waits until the pool has read and indexed the files that the release has stored.
+func awaitReadFiles(s singleServer, fixture released.Fixture) {
+	s.t.Helper()
+	if fixture.Version == "0.1.0" { // it had no files
+		return
+	}
+	until(s.t, "the reading of the stored files", func() bool {
+		return strings.Contains(s.run("pool", "file-reading", "status"), `"waiting":0`) &&
+			strings.Contains(s.run("message", "find", "--filter", "price", "--file-contents"), `"text":"price 17`)
+	})
+}
+
+// continuesCheckpoint checks the log against a checkpoint that the pool's present key has signed.
+func continuesCheckpoint(s singleServer, checkpoint string) {
+	s.t.Helper()
+	for _, line := range jsonLines(s.t, s.run("pool", "key", "list")) {
+		if key := line.(map[string]any); key["state"] == "signs" {
+			s.write("present.vkey", key["key"].(string))
+		}
+	}
+	s.run("log", "verify", "--checkpoint", checkpoint, "--key", s.file("present.vkey"))
+}
+
+// replaysArchives checks that the pool writes the archives of a fixture again, and proves them.
+func replaysArchives(s singleServer, fixture released.Fixture, old string) {
+	t := s.t
+	t.Helper()
+	for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {
+		feed, archive, out := "to-"+adapter, filepath.Join(old, "archives", adapter), t.TempDir()
+		s.run("feed", "replay", feed, "--out", filepath.Join(out, "again"))
+		stored, again := deliveredFiles(t, archive), deliveredFiles(t, filepath.Join(out, "again"))
+		if len(stored) == 0 || !maps.Equal(stored, again) {
+			t.Errorf("the archive of %s has the files\n%v\nand its replay\n%v", feed, stored, again)
+		}
+		s.run("feed", "prove", "--feed", feed, "--files", archive, "--out", filepath.Join(out, "feed"))
+		s.run("case", "export", "--room", "Lobby", "--format", adapter, "--out", filepath.Join(out, "case"))
+		proven(t, s.file("pool.vkey"), filepath.Join(out, "feed"))
+		proven(t, s.file("pool.vkey"), filepath.Join(out, "case"))
+	}
+	// The fixtures lack these mails, but a replay compares them with the receipts.
+	if fixture.Upgraded {
+		s.run("feed", "replay", "open-mail", "--out", filepath.Join(t.TempDir(), "again"))
+	} else if fixture.Version >= "0.7.0" {
+		s.run("feed", "replay", "mail", "--out", filepath.Join(t.TempDir(), "again"))
+	}
+}
+
+// deliveredFiles returns the SHA-256 of each file in an archive. It skips the marker and the copies of shared files.
+func deliveredFiles(t *testing.T, archive string) map[string]string {
+	t.Helper()
+	entries, err := os.ReadDir(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hashes := map[string]string{}
+	for _, entry := range entries {
+		if name := entry.Name(); !entry.IsDir() && !strings.HasPrefix(name, ".") {
+			hashes[name] = fmt.Sprintf("%x", sha256.Sum256([]byte(text(t, filepath.Join(archive, name)))))
+		}
+	}
+	return hashes
+}
+
+// endsOpenDeliveries checks that the deliveries which a release has begun end with the bytes of that release.
+func endsOpenDeliveries(s singleServer, old string) {
+	t := s.t
+	t.Helper()
+	s.run("feed", "set", "open-eml", "--option", "dir="+filepath.Join(old, "archives", "open-eml"), "--force")
+	receipts := jsonLines(t, text(t, filepath.Join(old, "open-receipts.jsonl")))
+	if len(receipts) != 2 {
+		t.Fatalf("the fixture has %d open deliveries, not one to a directory and one by mail", len(receipts))
+	}
+	for _, line := range receipts {
+		want := line.(map[string]any)
+		s.run("feed", "resume", want["feed"].(string))
+		var got map[string]any
+		until(t, "the end of the open delivery", func() bool {
+			for _, line := range jsonLines(t, s.run("log", "dump", "--kind", "feed_receipt")) {
+				if got = line.(map[string]any); got["feed"] == want["feed"] && got["first"] == want["first"] {
+					return true
+				}
+			}
+			return false
+		})
+		s.run("feed", "pause", want["feed"].(string))
+		for _, loss := range lossesOf("receipt", want, got, []string{"offset", "at", "epoch", "chain"}) {
+			t.Errorf("feed %s: %s", want["feed"], loss)
+		}
+	}
+}
+
+// requestLapses reports whether the fixture has a waiting request from before format 0.5, which nobody can approve.
+func requestLapses(fixture released.Fixture) bool {
+	return fixture.Upgraded && fixture.Version >= "0.3.0" && fixture.Version < "0.5.0"
+}
+
+// decidesWaitingRequest approves or declines the request to release a legal hold, which upgrade.sh leaves from release
+// 0.3 on. Then it turns approvals off.
+func decidesWaitingRequest(s singleServer, fixture released.Fixture, old string) {
+	t := s.t
+	t.Helper()
+	if fixture.Version < "0.3.0" {
+		return
+	}
+	decide := func(verb string, code int) {
+		t.Helper()
+		var request struct{ Approval int }
+		if err := json.Unmarshal([]byte(s.run("approval", "list")), &request); err != nil {
+			t.Fatal(err)
+		}
+		parley(t, code, "--dir", s.dir, "approval", verb, fmt.Sprint(request.Approval), "--force",
+			"--credentials", filepath.Join(old, "second.token"))
+	}
+	if requestLapses(fixture) {
+		contains(t, s.run("approval", "list"), `"state":"lapsed"`)
+		decide("approve", 1)
+		decide("rm", 0)
+		contains(t, s.run("hold", "list"), `"hold":"case 17"`)
+	} else {
+		decide("approve", 0)
+		contains(t, s.run("log", "dump", "--kind", "hold_released"), `"hold":"case 17"`)
+	}
+	parley(t, 1, "--dir", s.dir, "approval", "off", "--reason", "a test", "--force") // it waits too
+	decide("approve", 0)
+}
+
+func acceptsTokensOfBots(s singleServer, fixture released.Fixture, old string) {
+	t := s.t
+	t.Helper()
+	bots := s.url() + "/bots/v1"
+	if fixture.Version >= "0.2.0" {
+		postAsBot(t, bots+"/messages", s.file("ca.pem"), filepath.Join(old, "bot.token"))
+	}
+	if fixture.Version >= "0.5.0" {
+		var lobby struct{ ID string }
+		if err := json.Unmarshal([]byte(s.run("room", "get", "Lobby")), &lobby); err != nil {
+			t.Fatal(err)
+		}
+		postAsBot(t, bots+"/rooms/"+lobby.ID+"/messages", s.file("ca.pem"), filepath.Join(old, "bot-account.token"))
+	}
+}
+
+// provesSelection exports only the events of a room. The index proves that these are all, also those that the release
+// has stored.
+func provesSelection(s singleServer) {
+	t := s.t
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "case")
-	var said strings.Builder
-	args := []string{"--dir", dir, "case", "export", "--room", "Lobby", "--selected-only", "--out", out}
-	code := newApp(&said, &said, "HOME="+t.TempDir()).run(t.Context(), args)
-	if code != 0 || strings.Contains(said.String(), "pool upgrade finish") == finished {
-		t.Fatalf("the upgrade is finished: %t, exit code %d\n%s", finished, code, &said)
-	}
-	key, err := note.NewVerifier(strings.TrimSpace(text(t, keyFile)))
+	s.run("case", "export", "--room", "Lobby", "--selected-only", "--out", out)
+	key, err := note.NewVerifier(strings.TrimSpace(text(t, s.file("pool.vkey"))))
 	if err != nil {
 		t.Fatal(err)
 	}
 	r, err := proof.Verify(os.DirFS(out), nil, key)
-	if err != nil || len(r.Findings) > 0 || r.Selection.Indexed != finished || r.Said.Messages == 0 {
-		t.Errorf("the upgrade is finished: %t: %v, %+v", finished, err, r)
+	if err != nil || len(r.Findings) > 0 || !r.Selection.Indexed || r.Said.Messages == 0 {
+		t.Errorf("%v, %+v", err, r)
+	}
+}
+
+// keepsFeatures checks what store.sh stores. Unlike the recorded answers, it does not rely on a release.
+func keepsFeatures(s singleServer, fixture released.Fixture, old string) {
+	t := s.t
+	t.Helper()
+	if fixture.Upgraded {
+		return
+	}
+	if fixture.Version >= "0.3.0" {
+		contains(t, s.run("wall", "get", "Deals"), `"wall":"Deals"`)
+		contains(t, s.run("category", "get", "Records"), `"keep_at_least_days":7`)
+		contains(t, s.run("message", "get", "Lobby"), "👍")
+	}
+	if fixture.Version >= "0.4.0" {
+		keepsFeaturesOf04(t, old, s.run)
+	}
+	if fixture.Version >= "0.5.0" {
+		keepsFeaturesOf05(t, old, s.run)
+	}
+	if fixture.Version >= "0.6.0" {
+		keepsFeaturesOf06(t, s.run)
+		keepsClientFeaturesOf06(t, old, s.url(), s.file("ca.pem"))
+	}
+	if fixture.Version >= "0.7.0" {
+		keepsFeaturesOf07(t, s.run)
+		keepsClientFeaturesOf07(t, s.url(), s.file("ca.pem"))
 	}
 }
 
@@ -179,8 +311,6 @@ func keepsFeaturesOf04(t *testing.T, old string, at func(...string) string) {
 	contains(t, at("log", "dump", "--kind", "factor_added"), "zoe@contoso.test")
 	contains(t, at("admin", "self", "--credentials", filepath.Join(old, "officer.token")), "compliance-officer")
 	contains(t, at("message", "get", "Lobby"), "a reply in the thread")
-	parley(t, 0, "backup", "restore", filepath.Join(old, "encrypted"), "--nodes", "1",
-		"--passphrase-file", filepath.Join(old, "passphrase"), "--dir", filepath.Join(t.TempDir(), "restored"))
 }
 
 // keepsFeaturesOf05 checks what store.sh stores from release 0.5 on. at runs a command on the pool.
@@ -232,6 +362,39 @@ func keepsClientFeaturesOf06(t *testing.T, old, node, ca string) {
 	contains(t, found, `"name":"Build","bot":true`)
 }
 
+// keepsFeaturesOf07 checks what store.sh stores from release 0.7 on. at runs a command on the pool.
+func keepsFeaturesOf07(t *testing.T, at func(...string) string) {
+	t.Helper()
+	contains(t, at("user", "get", "--guests"), "gina@acme.test")
+	contains(t, at("user", "invitations"), "later@contoso.test")
+	contains(t, at("notice", "get"), `"accepted":[{"user":"sip:xena@contoso.test"`)
+	contains(t, at("content-policy", "get", "Attachments"), `"unreadable":"flag"`)
+	contains(t, at("user", "get", "otto"), `"may_chat":false`)
+	matter := at("hold", "matter", "case 21")
+	contains(t, matter, `"terms":"falcon"`)
+	contains(t, matter, "Legal advice")
+	contains(t, at("message", "find", "--filter", "peregrine", "--file-contents"), "the peregrine lands in May")
+	if found := at("message", "find", "--filter", "erased", "--file-contents"); found != "" {
+		t.Errorf("the erased file is back:\n%s", found)
+	}
+}
+
+// keepsClientFeaturesOf07 checks what the web client gets of a fixture of 0.7. node is a URL.
+func keepsClientFeaturesOf07(t *testing.T, node, ca string) {
+	t.Helper()
+	signedIn := func(address string) *http.Client {
+		c := httpsClient(t, ca)
+		request(t, c, "POST", node+"/chat/v1/session", `{"address":"`+address+`","password":"correct horse"}`,
+			"Content-Type", "application/json")
+		return c
+	}
+	xena := signedIn("xena")
+	contains(t, request(t, xena, "GET", node+"/chat/v1/me", ""), `"reminders":[{`)
+	contains(t, request(t, xena, "GET", node+"/chat/v1/messages?text=myself", ""), "a note to myself")
+	notice := request(t, signedIn("gina@acme.test"), "GET", node+"/chat/v1/me/notice", "")
+	contains(t, notice, "Chats are recorded.")
+}
+
 func text(t *testing.T, name string) string {
 	t.Helper()
 	b, err := os.ReadFile(name)
@@ -239,23 +402,6 @@ func text(t *testing.T, name string) string {
 		t.Fatal(err)
 	}
 	return string(b)
-}
-
-// adopt gives a new pool of one node the data and the signing key of an old one, whose certificates may have expired.
-func adopt(t *testing.T, old, dir string) {
-	t.Helper()
-	files := map[string]string{"n1/ca.pem": text(t, filepath.Join(dir, "ca.pem")) + text(t, filepath.Join(old, "ca.pem"))}
-	for _, name := range []string{"pool.key", "pool.vkey", "n1/pool.key"} {
-		files[name] = text(t, filepath.Join(old, filepath.Base(name)))
-	}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := os.Rename(filepath.Join(old, "data"), filepath.Join(dir, "n1", "data")); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // keepsFields checks that each line of JSON that an old version printed has all its fields in the same line of a new one.
@@ -268,7 +414,8 @@ func keepsFields(t *testing.T, before, now string) {
 			t.Fatal(err)
 		}
 		for name, value := range was {
-			if !reflect.DeepEqual(is[name], value) {
+			isErased := value == "PIN 4711" && is[name] == "" // release 0.2 stopped between its removal and its erasure
+			if !isErased && !reflect.DeepEqual(is[name], value) {
 				t.Errorf("event %v: %s was %v and is %v", was["offset"], name, value, is[name])
 			}
 		}

@@ -46,7 +46,7 @@ var notStored = map[string]string{
 	"needs an LDAP server":                    `directory_set directory_removed directory_synced picture_synced`,
 	"needs WORM storage":                      `feed_hold_changed`,
 	"needs two imports from Slack":            `MessageImported.VersionOf`,
-	"needs a pool with a longer history":      onlyInUpgradedPool,
+	"upgrade.sh stores it":                    onlyInUpgradedPool,
 }
 
 const onlyInUpgradedPool = `format_raised delivered signing_key_rotated`
@@ -92,6 +92,30 @@ func TestStoredDataExistsOfEveryEarlierRelease(t *testing.T) {
 		isOfRelease := func(number string) bool { return semver.MajorMinor("v"+number) == since }
 		if semver.Compare(since, current) < 0 && !slices.ContainsFunc(released.Versions, isOfRelease) {
 			t.Fatalf("release %s, which added %s, has no fixture", since, name)
+		}
+	}
+}
+
+func TestStoredLogOfTheUpgradedPoolWentThroughEveryFormat(t *testing.T) {
+	const firstRecorded = 2 // the log has recorded the format since release 0.3
+	dir := released.Fixture{Version: "0.7.0", Upgraded: true}.Unpack(t)
+	var started, raised []string
+	for _, e := range storedEvents(t, dir) {
+		switch v := e.(type) {
+		case *event.NodeStarted:
+			started = append(started, semver.MajorMinor("v"+v.Version))
+		case *event.FormatRaised:
+			raised = append(raised, v.Format)
+		}
+	}
+	releases := strings.Fields("v0.1 v0.2 v0.3 v0.4 v0.5 v0.6 v0.7")
+	if !slices.Equal(slices.Compact(started), releases) || !slices.Equal(raised, releases[firstRecorded:]) {
+		t.Errorf("the releases %v have run the pool, and it rose to the formats %v", started, raised)
+	}
+	stored := storedKindsAndFields(t, dir)
+	for kind := range strings.FieldsSeq(onlyInUpgradedPool) {
+		if !stored[kind] {
+			t.Errorf("the log lacks %s", kind)
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 )
 
 func TestLogsOfReleasesGetAnIndex(t *testing.T) {
-	for _, version := range released.Versions {
-		t.Run(version, func(t *testing.T) {
-			l, err := log.Open(filepath.Join(released.UnpackAll(t, version), "data", "log"), log.Options{})
+	for _, fixture := range released.Fixtures() {
+		t.Run(fixture.Name(), func(t *testing.T) {
+			l, err := log.Open(filepath.Join(fixture.Unpack(t), "data", "log"), log.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
