@@ -63,7 +63,7 @@ test-short: deps ## all tests in their short form
 	@scripts/test.sh short $(STEP)
 test-long: deps ## the whole rotation, or one PART: race detector, long tests, benchmarks, planted bugs
 	@scripts/test.sh long $(STEP)
-test-ci: deps ## what CI runs after test and lint: the other tests, and the next PART (1 to 10) of the rotation
+test-ci: deps ## what CI runs after test and lint: other short tests, and the next PART (1 to 10) of the rotation
 	@scripts/test.sh ci $(STEP)
 stress: deps ## for MINUTES (10), repeat under load the tests that are new or changed SINCE a commit (the last release)
 	@scripts/test.sh stress

@@ -21,6 +21,8 @@ import (
 	"parley/projections/chat"
 )
 
+//suite:cost race=280 long=120
+
 func TestMailsNameRecipients(t *testing.T) {
 	f := newFirm(t)
 	f.busyDay()

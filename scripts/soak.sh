@@ -26,6 +26,10 @@ step_walls() {
   run_tests ./app/e2e/whole/access TestEveryEndpoint/random_barriers -barriers.steps=3000 -v
 }
 
+step_prepared() {
+  run_tests ./app/e2e/whole/prepared TestKillAtEachChange -prepared.kills=100000
+}
+
 step_race() {
   planned slow-with-race race_test
   race_test -count=1 -run TestSeeds ./raftnode/sim -sim.seeds=200 -v
@@ -41,4 +45,4 @@ step_pool() {
   run_tests ./raftnode/sim TestSites -sim.sites=1000 -v
 }
 
-run_steps "compliance log browser walls race search pool" "$@"
+run_steps "compliance log browser walls prepared race search pool" "$@"

@@ -104,7 +104,7 @@ step_stress() {
     -go "$GO" -dir "$TEST_PROGRAMS/tests" -- -vet=off "$link_flags -s -w" <"$TEST_PROGRAMS/plan"
 }
 
-# run_ci [STEP...] runs what `make test` leaves out, with one part of the rotation. Only a whole run that has passed
+# run_ci [STEP...] runs short tests that `make test` leaves out, and one part of the rotation. Only a whole run that has passed
 # with the part whose turn it is moves the rotation on.
 run_ci() {
   local steps

@@ -9,6 +9,8 @@ import (
 	"time"
 )
 
+//suite:cost race=130
+
 // ours matches goroutines that were started by the tested code.
 var ours = regexp.MustCompile(`created by (parley/sipfront[./]\S*|github.com/emiago/sipgo\S*)`)
 

@@ -26,6 +26,7 @@ import (
 )
 
 //suite:slow it builds the packages
+//suite:cost long=400
 
 // clone copies the source, as an archive without a repository has it.
 func clone(t *testing.T) string {

@@ -7,6 +7,8 @@ import (
 	"parley/log/event"
 )
 
+//suite:cost long=80
+
 // EditRoles returns only entries that change, by principal. Edits apply in order.
 func TestEditRoles(t *testing.T) {
 	const m, g = event.RoleMember, event.RoleManager

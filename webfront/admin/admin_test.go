@@ -29,6 +29,8 @@ import (
 	"parley/webfront/admin/core"
 )
 
+//suite:cost race=170
+
 const token = "parley_test-token"
 
 func hashOf(token string) string {

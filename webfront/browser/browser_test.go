@@ -33,6 +33,8 @@ import (
 	"parley/webfront/browser/view"
 )
 
+//suite:cost race=180
+
 // pool adapts the pool of the tests.
 type pool struct {
 	*admintest.Pool

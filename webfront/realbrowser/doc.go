@@ -2,7 +2,7 @@
 // WebDriver protocol. The tests treat parley as a black box: they start the sandbox of cmd/parley and open its
 // pages, as a user does. They find the parts of a page by the names that screen readers use.
 //
-// Tests run in parallel, unless they measure or set the environment. `make test` runs a few, `make test-long` the rest.
+// Tests run in parallel, unless they measure or set the environment. Most are long tests, for `make test-long`.
 //
 // The tests need the Debian packages chromium and chromium-driver. Without them the tests are skipped with a message,
 // or fail if CI=true is set in the environment.

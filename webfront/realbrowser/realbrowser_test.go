@@ -59,6 +59,8 @@ func shown(b *browser, prefix string) (texts []string) {
 }
 
 // Two users chat on two nodes; one loses the network meanwhile.
+//
+//suite:core it drives a real browser
 func TestChat(t *testing.T) {
 	t.Parallel()
 	p := start(t)

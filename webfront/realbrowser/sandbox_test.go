@@ -20,7 +20,7 @@ import (
 )
 
 //suite:slow it starts pools and browsers
-//suite:core it drives a real browser
+//suite:cost long=1200
 
 const packages = "chromium chromium-driver"
 

@@ -12,6 +12,7 @@ import (
 )
 
 //suite:slow it starts pools
+//suite:cost long=320
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 

@@ -26,6 +26,8 @@ import (
 	"parley/webfront/past"
 )
 
+//suite:cost race=190
+
 // talk lets two users join some rooms with one command, post and leave.
 func talk(t *testing.T, p *admintest.Pool, rooms []event.RoomID, n int) {
 	t.Helper()

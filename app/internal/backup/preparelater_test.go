@@ -116,7 +116,7 @@ func TestPreparationFromTheBackupsOfReleases(t *testing.T) {
 	}
 }
 
-func TestPreparationFromABackupOfFormat1(t *testing.T) {
+func TestStoredBackupOfFormat1IsPrepared(t *testing.T) {
 	suite.Long(t)
 	s := newSpare(t, filepath.Join("testdata", "format1"))
 	s.key = keyFor(t, "secretsecret")

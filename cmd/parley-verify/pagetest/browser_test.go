@@ -17,6 +17,7 @@ import (
 
 //suite:slow it compiles the verifier to WebAssembly, and starts browsers
 //suite:norace the code under test runs in the browser
+//suite:cost long=110
 
 var firefox = flag.String("firefox", "", "program of Firefox")
 

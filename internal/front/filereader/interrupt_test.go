@@ -8,6 +8,8 @@ import (
 	"parley/internal/text/filetext"
 )
 
+//suite:cost race=110
+
 func TestUrgentCallersInterruptOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var q queue

@@ -1,7 +1,8 @@
 // Package suite lets a test say which of the Makefile's targets runs it, and how much of it.
 //
-// `make test` runs the core tests with -short, and CI then runs the others with -short. The core has the tests of
-// stored data: those in a file released_test.go, and those named TestStored…, …Golden… or …OfReleases.
+// `make test` runs the core tests with -short. The core has the tests of stored data: those in a file released_test.go,
+// and those named TestStored…, …Golden… or …OfReleases. CI then runs, also with -short, the packages that have at least
+// 50 tests and are not slow, and in turn a third of the remaining tests.
 //
 // The rotation runs the tests that call Long, Size, testing.Short or rapid.Check without -short. It also runs the tests
 // of concurrent packages with -short and the race detector. CI runs a tenth of the rotation, and `make test-long` all.

@@ -2,7 +2,7 @@
 // Each line has a package and the names of its chosen tests. Package suite has the marks that it looks for.
 //
 //	testplan core            the tests of `make test`
-//	testplan other [PART]    all other tests; with PART, except those that CI runs in another form beside that part
+//	testplan other [PART]    all other tests, or those that CI runs with -short beside a part of the rotation
 //	testplan upgrade         the long tests that CI runs each time: those of upgrades and of stored data
 //	testplan race [PART]     the tests that the rotation, or one part of it, runs with the race detector
 //	testplan long [PART]     the tests that it runs without -short
@@ -44,7 +44,7 @@ func run(args []string) error {
 		return err
 	}
 	for _, line := range lines {
-		if _, err := fmt.Println(line); err != nil {
+		if _, err := fmt.Fprintln(os.Stdout, line); err != nil {
 			return err
 		}
 	}

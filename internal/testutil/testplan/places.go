@@ -3,6 +3,7 @@ package main
 // This file says where each test runs.
 
 import (
+	"hash/crc32"
 	"regexp"
 	"strings"
 )
@@ -16,6 +17,14 @@ var shortened = []symbol{
 var slowWithRace = symbol{suiteDir, "SlowWithRace"}
 
 var storedDataName = regexp.MustCompile(`^TestStored|Golden|OfReleases$`)
+
+const (
+	// largePackage is the number of tests from which a package that is not slow costs so little for each test that CI
+	// always runs it. In smaller packages, linking costs most.
+	largePackage = 50
+	// shortShares is the number of runs among which CI divides the remaining short tests. With 1, each run has all.
+	shortShares = 3
+)
 
 // testSet is a set of tests of any packages.
 type testSet map[symbol]bool
@@ -83,8 +92,8 @@ func (t *tree) hasConcurrentCode(p *pkg) bool {
 	return false
 }
 
-// other returns the tests that `make test` leaves out. For a part of the rotation, it returns only those that CI does
-// not run in their long form or with the race detector.
+// other returns the tests that `make test` leaves out. For a part of the rotation, it returns only those whose turn it
+// is, and that CI does not run in their long form or with the race detector.
 func (t *tree) other(part int) testSet {
 	core := t.core()
 	if part == allParts {
@@ -93,9 +102,21 @@ func (t *tree) other(part int) testSet {
 	jobs := t.jobsOf(part)
 	long, raced := testsOf(jobs, longStep), testsOf(jobs, raceStep)
 	inEachRun, skippedWithRace := t.longInEachRun(), t.testsUsing(slowWithRace)
-	return t.testsWhere(func(_ *pkg, test test) bool {
+	return t.testsWhere(func(p *pkg, test test) bool {
 		id := test.symbol
 		runsElsewhere := core[id] || inEachRun[id] || long[id] || raced[id] && !skippedWithRace[id]
-		return !runsElsewhere
+		return !runsElsewhere && p.hasTurn(test, part)
 	})
+}
+
+// hasTurn reports whether the short form of a test runs with a part. Only names decide, so a test keeps its turns when
+// others come and go. A slow package is divided among the turns, and any other is linked for one of them.
+func (p *pkg) hasTurn(test test, part int) bool {
+	name := p.dir
+	if p.slow {
+		name = test.name
+	} else if len(p.tests) >= largePackage {
+		return true
+	}
+	return int(crc32.ChecksumIEEE([]byte(name))%shortShares) == part%shortShares
 }

@@ -22,14 +22,14 @@ const (
 
 // Costs are seconds of processor time. These are the estimates for a package without the directive //suite:cost.
 const (
-	linkCost     = 3.0
+	buildCost    = 5.0
 	raceTestCost = 0.3
 	longTestCost = 3.0
 	slowTestCost = 15.0 // a long test of a slow package
 )
 
 // raceSurcharge makes room for the libraries, which each part with the race detector may have to compile again.
-const raceSurcharge = 1.3
+const raceSurcharge = 1.5
 
 // job is a test that a step runs, or a whole step.
 type job struct {
@@ -44,13 +44,13 @@ var wholeSteps = []job{{step: "benchmarks", cost: 150}, {step: "simulation", cos
 // rotation returns all jobs in their order.
 func (t *tree) rotation() []job {
 	raceCost := func(p *pkg, tests float64) float64 {
-		return raceSurcharge * cmp.Or(p.raceCost, linkCost+tests*raceTestCost)
+		return raceSurcharge * cmp.Or(p.raceCost, buildCost+tests*raceTestCost)
 	}
 	longCost := func(p *pkg, tests float64) float64 {
 		if p.slow {
-			return cmp.Or(p.longCost, linkCost+tests*slowTestCost)
+			return cmp.Or(p.longCost, buildCost+tests*slowTestCost)
 		}
-		return cmp.Or(p.longCost, linkCost+tests*longTestCost)
+		return cmp.Or(p.longCost, buildCost+tests*longTestCost)
 	}
 	return slices.Concat(
 		t.jobsFor(raceStep, t.raced(), raceCost),
@@ -75,7 +75,10 @@ func (t *tree) jobsFor(step string, tests testSet, packageCost func(p *pkg, test
 
 // jobsOf returns the jobs of a part, or of allParts. A job belongs to the part that contains its middle.
 func (t *tree) jobsOf(part int) []job {
-	all := t.rotation()
+	if t.jobs == nil {
+		t.jobs = t.rotation()
+	}
+	all := t.jobs
 	if part == allParts {
 		return all
 	}

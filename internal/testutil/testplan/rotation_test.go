@@ -36,24 +36,41 @@ func projectTree(t *testing.T) *tree {
 	return tree
 }
 
-// Beside any part of the rotation, CI runs each test, and no test outside `make test` twice in its short form.
-func TestEachRunOfCIHasEveryTest(t *testing.T) {
+// Any four runs of CI in a row have every test. No run has the short form of a test beside another form, except in
+// `make test`.
+func TestRunsOfCIHaveEveryTest(t *testing.T) {
 	tree := projectTree(t)
 	all := tree.testsWhere(func(*pkg, test) bool { return true })
-	core, skippedWithRace := countRuns(t, tree, "", "core"), tree.testsUsing(slowWithRace)
+	core, inEachRun := countRuns(t, tree, "", "core"), countRuns(t, tree, "", "upgrade")
+	skippedWithRace := tree.testsUsing(slowWithRace)
+	turns := map[symbol]string{} // for each part, whether the test runs (x) or not (-)
 	for part := 1; part <= partCount; part++ {
 		short := countRuns(t, tree, strconv.Itoa(part), "other")
-		long := countRuns(t, tree, strconv.Itoa(part), "upgrade", longStep)
+		long := countRuns(t, tree, strconv.Itoa(part), longStep)
 		raced := countRuns(t, tree, strconv.Itoa(part), raceStep)
 		for test := range all {
-			elsewhere := core[test] + long[test]
+			elsewhere := core[test] + inEachRun[test] + long[test]
 			if !skippedWithRace[test] {
 				elsewhere += raced[test]
 			}
-			if long[test] > 1 || (short[test] == 1) == (elsewhere > 0) {
-				t.Errorf("part %d: %v runs %d times in the step other, and %d times in other steps",
-					part, test, short[test], elsewhere)
+			switch {
+			case short[test] > 0 && elsewhere > 0:
+				t.Errorf("part %d: %v runs in the step other, and in another step", part, test)
+			case short[test] > 0 || elsewhere > 0:
+				turns[test] += "x"
+			default:
+				turns[test] += "-"
 			}
+		}
+	}
+	for test, parts := range turns {
+		p := tree.packages[test.dir]
+		missed := "----"
+		if !p.slow && len(p.tests) >= largePackage {
+			missed = "-"
+		}
+		if strings.Contains(parts+parts, missed) {
+			t.Errorf("%v runs only with these parts: %s", test, parts)
 		}
 	}
 }
@@ -97,7 +114,7 @@ func TestTenPartsAreTheWholeRotation(t *testing.T) {
 
 func TestPartsHaveSimilarCosts(t *testing.T) {
 	tree := projectTree(t)
-	mean := costOf(tree.rotation()) / partCount
+	mean := costOf(tree.jobsOf(allParts)) / partCount
 	for part := 1; part <= partCount; part++ {
 		jobs := tree.jobsOf(part)
 		cost := costOf(jobs)

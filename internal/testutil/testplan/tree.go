@@ -24,6 +24,7 @@ var testName = regexp.MustCompile(`^(Test|Fuzz|Example)($|[^a-z])`)
 type tree struct {
 	packages map[string]*pkg     // by directory
 	usedBy   map[symbol][]symbol // covers the tests and the packages that help them
+	jobs     []job               // of the rotation, once they are known
 }
 
 // pkg is a directory of Go files.

@@ -1,6 +1,7 @@
 package prepared
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"math"
@@ -21,6 +22,9 @@ import (
 
 //suite:slow it starts pools of processes
 //suite:norace the nodes are processes of their own
+//suite:cost long=300
+
+var kills = flag.Int("prepared.kills", 20, "before how many of its changes a long test kills each command")
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 
@@ -212,7 +216,7 @@ type victim struct {
 	onlyReads bool
 }
 
-// killAtEachChange kills a command before each of its changes, or in a short test before a random one. Threads make the
+// killAtEachChange kills a command before random ones of its changes, and in `make soak` before each. Threads make the
 // order of the changes differ a little between runs.
 func (d *disaster) killAtEachChange(t *testing.T, v victim) {
 	all, err := killAtChange(math.MaxInt, d.pool.Program, v.arguments(t, copyOf(t, v.from))...)
@@ -220,7 +224,7 @@ func (d *disaster) killAtEachChange(t *testing.T, v victim) {
 		t.Fatalf("the command makes the changes %q: %v", all, err)
 	}
 	t.Logf("%d changes", len(all))
-	for turn, index := range rand.Perm(len(all))[:suite.Size(1, len(all))] {
+	for turn, index := range rand.Perm(len(all))[:suite.Size(1, min(*kills, len(all)))] {
 		number := index + 1
 		t.Run(fmt.Sprint("change ", number), func(t *testing.T) {
 			t.Parallel()

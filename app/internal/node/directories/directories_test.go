@@ -19,6 +19,8 @@ import (
 	"parley/webfront/admin/admintest"
 )
 
+//suite:cost race=90
+
 type content = ldaptest.Content
 
 const (

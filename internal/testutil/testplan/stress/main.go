@@ -54,14 +54,14 @@ func stress(targets []*target) bool {
 		case err == nil:
 			return passed
 		case running.Err() != nil:
-			fmt.Printf("stopped before the end: %s %s\n", t.dir, strings.Join(tests, " "))
+			fmt.Fprintf(os.Stdout, "stopped before the end: %s %s\n", t.dir, strings.Join(tests, " "))
 			return stopped
 		}
-		fmt.Printf("%s\nFAIL\t%s %s: %v\n", output, t.dir, strings.Join(tests, " "), err)
+		fmt.Fprintf(os.Stdout, "%s\nFAIL\t%s %s: %v\n", output, t.dir, strings.Join(tests, " "), err)
 		return failed
 	})
 	text, ok := report(targets)
-	fmt.Print(text)
+	fmt.Fprint(os.Stdout, text)
 	return ok && uninterrupted.Err() == nil
 }
 
