@@ -23,7 +23,7 @@ const byTheClock = "MarkIndex CommitIndex EndCrossings"
 
 // unreached lists the commands that no operation gives. Each reason ends with the package that tests them.
 var unreached = []struct{ commands, reason string }{
-	{"RaiseFormat ConfirmDelivery", "only in a pool of an earlier format: app/e2e/processes"},
+	{"RaiseFormat", "only in a pool of an earlier format: app/e2e/processes"},
 	{"FinishUpgrade", "only in TestRollingUpgradeAndWayBack: app/e2e/whole"},
 	{"AcceptGroups FollowGroupsClaim", "only with groups from the single sign-on provider: webfront/browser"},
 	{"ReleaseFeed", "only for an archive feed by mail: app/internal/node"},

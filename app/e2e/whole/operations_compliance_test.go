@@ -27,26 +27,52 @@ func changeBarrier(w *world) {
 	}
 }
 
+// barredRights returns who of the people online is kept out of which room by an information barrier.
+func (w *world) barredRights() (barred []right) {
+	isBarred := func(c whyCheck) bool { return c.Check == "wall" && !c.OK }
+	for _, p := range w.online() {
+		for _, r := range w.namedRoomsWhere(func(r *room) bool { return !w.mayRead(p, r) }) {
+			if slices.ContainsFunc(explainRights(w.t, w.admin(), p, r), isBarred) {
+				barred = append(barred, right{p, r})
+			}
+		}
+	}
+	return barred
+}
+
+// barSomebody sets up what a wall crossing needs: a barrier, a room of one side, and a person on the other.
+func (w *world) barSomebody() {
+	if !w.admin().Do("GET /walls/Deals").OK() {
+		changeBarrier(w)
+	}
+	eastern := w.people[0]
+	w.sendWithPreview(`PATCH /groups/East {"members":{"add":[%q]}}`, eastern.name)
+	w.sendWithPreview(`PATCH /groups/West {"members":{"add":[%q]}}`, w.somebodyElse(eastern).name)
+	w.createRoom(w.sendWithPreview, w.categories[0], "closed", eastern)
+	w.pool.Settle()
+	w.rightsChanged()
+}
+
 // crossBarrier lets somebody who is kept out of a room in for a day, or ends that.
 func crossBarrier(w *world) {
-	r, ends := w.someNamedRoom(), w.dice.oneIn(3)
+	if len(w.barredRights()) == 0 {
+		w.aside(w.barSomebody)
+	}
+	barred := pick(w.dice, w.barredRights()...)
+	p, r := barred.person, barred.room
+	if p == nil {
+		return
+	}
+	w.aside(func() { w.web(p)("GET /rooms/%s/members", r.id) }) // the attempt is recorded
 	until := w.pool.Now().Add(pooltest.Day - time.Hour).Format(time.RFC3339)
-	for _, p := range w.present() {
-		if w.mayRead(p, r) {
-			continue
-		}
-		if p.browser != nil {
-			w.aside(func() { w.web(p)("GET /rooms/%s/members", r.id) }) // the attempt is recorded
-		}
-		const application = `POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`
-		if w.sendWithPreview(application, r.id, p.name, until).OK() {
-			r.knownTo[p] = true
-			w.send(w.officer(), `POST /rooms/%s/crossings/approve {"user":%q}`, r.id, p.name)
-			if ends {
-				w.sendWithPreview(`POST /rooms/%s/crossings/end {"user":%q}`, r.id, p.name)
-			}
-			return
-		}
+	const application = `POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`
+	if !w.sendWithPreview(application, r.id, p.name, until).OK() {
+		return
+	}
+	r.knownTo[p] = true
+	w.send(w.officer(), `POST /rooms/%s/crossings/approve {"user":%q}`, r.id, p.name)
+	if w.dice.oneIn(3) {
+		w.sendWithPreview(`POST /rooms/%s/crossings/end {"user":%q}`, r.id, p.name)
 	}
 }
 
@@ -111,7 +137,9 @@ func review(w *world) {
 	}
 }
 
+// eraseSearches erases the words of a new search, because a removal may have erased those of all earlier ones.
 func eraseSearches(w *world) {
+	searchRoom(w)
 	if searches := w.pool.Events(1, "kind=message_searched"); len(searches) > 0 {
 		w.sendWithPreview(`POST /searches/erase?reason=private {"offset":%d}`, searches[len(searches)-1].Offset)
 	}
@@ -149,11 +177,12 @@ func removeWithApproval(w *world, m *message) {
 func changeFeed(w *world) {
 	paused := pick(w.dice, w.feeds...)
 	w.sendWithPreview(`POST /feeds/%s/pause {"reason":"maintenance"}`, paused)
-	post(w)
+	w.aside(func() { post(w) })
 	w.sendWithPreview("POST /feeds/%s/resume {}", paused)
 	if len(w.feeds) > 1 {
+		w.pool.AwaitErasure() // which waits for the feeds
 		w.sendWithPreview(`POST /feeds/%s/retire?reason=old {"until":%q}`,
-			w.feeds[1], w.pool.Now().Format(time.RFC3339))
+			w.feeds[1], w.pool.Now().Format(time.RFC3339Nano))
 	}
 	w.removeFeeds(1)
 	w.addFeed(pick(w.dice, "csv", "eml", "lyncxml", "actiance"))

@@ -39,7 +39,7 @@ func newMailbox(t *testing.T) *adaptertest.Mailbox {
 	mailbox := adaptertest.NewMailbox(t)
 	mailbox.Refuse = func(message string) string {
 		if strings.Contains(message, "\nTo: "+deadMailbox) {
-			return "550 5.1.1 no such user"
+			return "554 5.7.1 no such user"
 		}
 		return ""
 	}
@@ -116,10 +116,10 @@ func inviteByMail(w *world) {
 func forgetPassword(w *world) {
 	const mailsPerHour = 3 // the pool ignores further requests silently
 	p, earlier := w.somebody(), len(w.mailbox.Got())
-	if p.guest || p.passwordMails == mailsPerHour {
+	if p.guest || w.passwordMails[p.name] == mailsPerHour {
 		return
 	}
-	p.passwordMails++
+	w.passwordMails[p.name]++
 	browser := w.watched(w.pool.Browser(w.nodeOf(p)), p)
 	if !w.as(p, browser)(`POST /session/forgot {"address":%q}`, pick(w.dice, p.name, p.mailAddress())).OK() {
 		return

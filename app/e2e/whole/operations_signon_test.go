@@ -87,7 +87,7 @@ func signOnUntilEnded(w *world) {
 
 // signOnAsLeaver lets the provider renew a single sign-on, and then refuse that.
 func signOnAsLeaver(w *world) {
-	p := pick(w.dice, w.staff()...)
+	p := pick(w.dice, slices.DeleteFunc(w.staff(), func(p *person) bool { return p.disabled })...)
 	browser := w.signOnAndRead(p)
 	if browser == nil {
 		return

@@ -32,6 +32,7 @@ func (c clientType) changesRights() bool { return c == manager || c == administe
 const frequent = 20
 
 // operations has a row for everything that a pool can be told. TestEveryCommandIsReached looks for missing rows.
+// TestEachOperationSucceeds follows its order, so the rows of users come before those that take their rights away.
 var operations []*operation
 
 // upgradeOperations are those that only a pool of the previous release has. No seed chooses them by chance.
@@ -84,6 +85,9 @@ func init() {
 		{"sip-message", 10, sipDevice, quick, messageFromDevice},
 		{"sip-read", 6, sipDevice, quick, readOnDevice},
 		{"sip-settings", 2, sipDevice, quick, changeDeviceSettings},
+		{"pass-name", 6, administered, quick, passName},
+		{"sip-join-by-name", 10, sipDevice, quick, joinByName},
+		{"sip-answer", 10, sipDevice, quick, answerInWindow},
 
 		{"create-room", 3, administered, quick, createRoom},
 		{"change-room", 20, administered, quick, changeRoom},
@@ -148,9 +152,6 @@ func init() {
 		{"prepared-trial", 1, administered, slow, tryPreparedRestore},
 		{"prepared-restore", 1, administered, slow, keepingAnswers(restorePrepared)},
 
-		{"pass-name", 6, administered, quick, passName},
-		{"sip-join-by-name", 10, sipDevice, quick, joinByName},
-		{"sip-answer", 10, sipDevice, quick, answerInWindow},
 		{"fail-over", 1, administered, slow, keepingAnswers(failOver)},
 		{"old-pool", 1, administered, slow, keepingAnswers(failOverWithOldPool)},
 

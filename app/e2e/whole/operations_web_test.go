@@ -248,7 +248,11 @@ func createOwnRoom(w *world) {
 
 func manageRoom(w *world) {
 	r := w.someNamedRoom()
-	send, colleague := w.web(w.somebodyIn(r)), pick(w.dice, w.present()...)
+	p := r.manager
+	if p.browser == nil || w.dice.oneIn(4) {
+		p = w.somebodyIn(r)
+	}
+	send, colleague := w.web(p), pick(w.dice, w.present()...)
 	send(`PATCH /rooms/%s {"topic":%q}`, r.id, w.newWord(otherText, r))
 	send(`PUT /rooms/%s/mark {"joined":true}`, r.id)
 	send(`POST /rooms/%s/members {"people":[%q]}`, r.id, colleague.name)

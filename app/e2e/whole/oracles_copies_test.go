@@ -57,7 +57,7 @@ func (w *world) answers(offset uint64) map[string]string {
 		all["the search of "+p.id] = toJSON(v.found)
 		all["the mentions of "+p.id] = toJSON(v.mentions)
 		all["the threads of "+p.id] = toJSON(v.threads)
-		all["the settings of "+p.id] = p.browser.Must("GET /me").Text
+		all["the settings of "+p.id] = toJSON(pooltest.Decode[any](w.t, p.browser.Do("GET /me"))) // with sorted fields
 		state, _ := firstEvent[struct{ Rooms []readMarker }](w, p, "", "state")
 		for _, marker := range state.Rooms {
 			for _, m := range w.messages {
@@ -67,9 +67,9 @@ func (w *world) answers(offset uint64) map[string]string {
 			}
 		}
 	}
-	complianceSearch := "/messages?" + w.allTexts() + "filter=" + commonWord
+	all["the compliance search"] = w.admin().Must("GET /messages?%sfilter=%s", w.allTexts(), commonWord).Text
 	auditLog := fmt.Sprint("/log/events?to=", offset)
-	for _, path := range []string{complianceSearch, auditLog, "/users", "/groups", "/walls?brief=true"} {
+	for _, path := range []string{auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text
 	}
 	all["the data export"] = strings.Join(exportedRows(w.admin().Must("GET /data/export").Text), "\n")

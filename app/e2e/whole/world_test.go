@@ -25,6 +25,8 @@ type world struct {
 	provider *oidcmock.Provider
 	mailbox  *adaptertest.Mailbox // gets all mails of the pool
 
+	passwordMails map[string]int // how many were asked for, by the name of the account
+
 	officerToken string
 	categories   []string
 	people       []*person
@@ -57,14 +59,14 @@ type right struct {
 	room   *room
 }
 
+func (r right) String() string { return fmt.Sprint(r.person, " in ", r.room) }
+
 // A person keeps their id when they are renamed.
 type person struct {
 	id, name string // the name of a guest is a whole address
 	surname  string // is in no address
 	disabled bool
 	removed  bool
-
-	passwordMails int // that the person has asked for
 
 	browser       *pooltest.Client // nil: signed out
 	formerBrowser *pooltest.Client // the last one, even if it is signed out
@@ -98,6 +100,7 @@ type room struct {
 	name    string
 	direct  bool
 	removed bool
+	manager *person // the first one; nil in a direct conversation
 
 	knownTo     map[*person]bool // who has had a role in the room
 	wasFindable bool             // the room was not always secret, or a group had a role in it
@@ -177,7 +180,7 @@ func newWorld(t testing.TB, p plan, r *result, mailbox *adaptertest.Mailbox) *wo
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice), provider: provider, mailbox: mailbox,
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
 		matters: map[string]*matter{}, categories: []string{"Office", "Trading"},
-		windows: map[string]*room{}, custodians: map[string]*person{},
+		windows: map[string]*room{}, custodians: map[string]*person{}, passwordMails: map[string]int{},
 	}
 	admin := w.admin()
 	for _, name := range []string{"ann Lindqvist", "bob Okonkwo", "cat Marchetti", "dan Yamamoto"} {
@@ -237,7 +240,7 @@ func (w *world) createRoom(send sender, category, privacy string, members ...*pe
 
 func (w *world) addRoom(id string, name *word, privacy string, members ...*person) {
 	r := &room{
-		key: name.text, id: id, name: "Room " + name.text,
+		key: name.text, id: id, name: "Room " + name.text, manager: members[0],
 		knownTo: map[*person]bool{}, wasFindable: privacy != "secret",
 	}
 	for _, p := range members {
@@ -315,10 +318,21 @@ func (w *world) mayRead(p *person, r *room) bool {
 }
 
 func admits(t testing.TB, admin *pooltest.Client, p *person, r *room) bool {
+	checks := explainRights(t, admin, p, r)
+	return len(checks) > 0 && checks[len(checks)-1].OK
+}
+
+// A whyCheck is a line of `room why`.
+type whyCheck struct {
+	Check string
+	OK    bool
+}
+
+// explainRights returns nothing if the pool lacks the person or the room.
+func explainRights(t testing.TB, admin *pooltest.Client, p *person, r *room) []whyCheck {
 	reply := admin.Do("GET /rooms/%s/why?user=%s", r.id, p.name)
 	if !reply.OK() {
-		return false
+		return nil
 	}
-	checks := pooltest.Decode[[]struct{ OK bool }](t, reply)
-	return checks[len(checks)-1].OK
+	return pooltest.Decode[[]whyCheck](t, reply)
 }

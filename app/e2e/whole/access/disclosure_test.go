@@ -67,15 +67,16 @@ func (s *scenario) checkReaders(m *marker, probes []probe, inOtherRoom bool) {
 
 // checkReadsOfTopic checks that each probe that has got a topic is recorded as a read of that room's details.
 func (s *scenario) checkReadsOfTopic(m *marker, probes []probe, records []record) {
-	byPurpose := map[string]record{}
+	byPurpose := map[string][]record{} // the excerpts of files have records of their own
 	for _, r := range records {
-		byPurpose[r.Purpose] = r
+		byPurpose[r.Purpose] = append(byPurpose[r.Purpose], r)
+	}
+	coversTopic := func(r record) bool {
+		return r.Disclosed.Details && (len(r.Disclosed.Rooms) == 0 || slices.Contains(r.Disclosed.Rooms, m.room))
 	}
 	for _, p := range probes {
-		scope := byPurpose[p.purpose].Disclosed
-		coversRoom := len(scope.Rooms) == 0 || slices.Contains(scope.Rooms, m.room)
-		if slices.Contains(p.got, m) && !(scope.Details && coversRoom) {
-			s.t.Errorf("%s has the topic %s, and is recorded as %+v", p.request, m.word, scope)
+		if slices.Contains(p.got, m) && !slices.ContainsFunc(byPurpose[p.purpose], coversTopic) {
+			s.t.Errorf("%s has the topic %s, and is recorded as %+v", p.request, m.word, byPurpose[p.purpose])
 		}
 	}
 }

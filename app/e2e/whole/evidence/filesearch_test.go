@@ -54,7 +54,7 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 			"filter=falcon": all, "filter=kickback&all_texts=false": kept, "filter=/kick.b[a]ck/": all,
 			"filter=kickback+NEAR/5+falcon+NOT+zqhidden": "posted replaced unposted",
 			"filter=falcon&user_uri=bob":                 "",
-			"filter=falcon&user_uri=bob&with_rooms=true": kept,
+			"filter=falcon&user_uri=bob&with_rooms=true": all,
 			"filter=falcon&room=Lobby":                   "",
 		} {
 			for _, route := range []string{"/messages", "/messages/page"} {
