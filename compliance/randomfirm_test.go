@@ -184,7 +184,7 @@ func (f *randomFirm) mark() {
 	switch f.random.IntN(6) {
 	case 0, 1, 2:
 		change := oneOf(f.random, chat.MarkFollow, chat.MarkUnfollow, chat.MarkRead, chat.MarkLeave, chat.MarkForget)
-		f.try(device, f.State().MarkCommand(device.By, &chat.ChangeMark{Room: room.ID, Change: change}))
+		f.try(device, &chat.ChangeMark{Room: room.ID, Change: change})
 	case 3:
 		f.try(device, &chat.RemoveSetting{Category: category, Instance: instance})
 	default:

@@ -1266,6 +1266,11 @@ func (s *State) CheckFirstFactor(in *SignedIn) error {
 	return s.state.CheckFirstFactor(in)
 }
 
+// CanStore reports whether the pool's format has the kind, fields and values of an event.
+func (s *State) CanStore(e event.Event) bool {
+	return s.state.CanStore(e)
+}
+
 // CheckFormat refuses an event that is newer than the pool's format, because a node of the previous release would stop
 // at the event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and
 // event.Since says what is new.

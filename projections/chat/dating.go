@@ -32,7 +32,7 @@ type Dating struct {
 	At, LogTime event.Time
 	Events      []event.Draft
 	// Leap describes a large leap of the clock. Events pause automatic deletion for it, unless the pool is
-	// outdated and its format has no such events. Then the caller must pause deletion once the format has risen.
+	// outdated and its format has no such events. Then RaiseFormat pauses it.
 	Leap string
 	// Behind says that the clock is more than LeapBack before the last event, and is not believed.
 	Behind bool

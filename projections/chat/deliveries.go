@@ -19,9 +19,6 @@ func ViewOf(s *State, device Origin, mark *Mark) received.View {
 // PositionsOf returns the stored positions of all SIP devices in a mark.
 func PositionsOf(m *Mark) received.Positions { return state.PositionsOf(m) }
 
-// DeviceOf returns the name under which the pool keeps the positions of a SIP endpoint.
-func DeviceOf(_ *State, endpoint event.Endpoint) received.Device { return received.DeviceOf(endpoint) }
-
 // DirectConversations returns the direct conversations of which a user is a member, by id. It checks no rights. Only
 // people are members of those, so it does not look at the rooms of the user's groups.
 func (s *State) DirectConversations(user event.Principal) iter.Seq[Room] {

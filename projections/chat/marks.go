@@ -11,9 +11,6 @@ func MarkedBy(e *event.Envelope, before, after *State) []event.RoomID {
 	return rooms.MarkedBy(e, &before.state, &after.state)
 }
 
-// MarkCommand returns c.
-func (s *State) MarkCommand(_ event.Principal, c *ChangeMark) Command { return c }
-
 // NewlyUnreadable returns those that a run of events has added to them. before and after are the states around it.
 func NewlyUnreadable(run []event.Envelope, before, after *State) (all []PublishedSetting) {
 	return rooms.NewlyUnreadable(run, &before.state, &after.state)

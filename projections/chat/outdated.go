@@ -13,9 +13,10 @@ func upgradesPool(c Command) bool {
 	return false
 }
 
-// RefuseOutdated returns the refusal of all other work in an outdated pool. format is as in State.Format.
+// RefuseOutdated returns the refusal of all other work in an outdated pool. format is as in State.Format. Nodes of an
+// earlier release try again, and succeed when one of them leads.
 func RefuseOutdated(format string) error {
-	return Refuse(CodeUnsupported,
+	return Refuse(CodeUnavailable,
 		"the pool has data of format %s, which version %s serves only when all nodes run it: install and start that "+
 			"version on every node, or remove a node that is gone with `parley pool remove`",
 		format, NewestFormat())

@@ -38,7 +38,7 @@ func TestOutdatedPoolRefusesAllOtherCommands(t *testing.T) {
 			isAllowed := slices.ContainsFunc(allowed, func(c Command) bool { return rowOf(c) == &commands[i] })
 			for _, origin := range []Origin{as("alice"), officer("alice"), admin.AsPool()} {
 				d, err := Decide(s.s, Request{Origin: origin, Command: command}, s.env())
-				isRefused := err != nil && AsRefusal(err).Code == CodeUnsupported && AsRefusal(err).Text == want
+				isRefused := err != nil && AsRefusal(err).Code == CodeUnavailable && AsRefusal(err).Text == want
 				if isRefused == isAllowed || isRefused && len(d.Events) > 0 {
 					t.Errorf("%T by %s leads to %d events and %v", command, origin.By, len(d.Events), err)
 				}
@@ -98,6 +98,20 @@ func TestRaiseFormatWaitsForEveryMember(t *testing.T) {
 		}
 		s.must(admin, &CreateUser{User: user("bob")})
 	})
+}
+
+// A clock that is far ahead must not erase messages, even if the format could not record its leap.
+func TestRaiseFormatPausesDeletionAfterAnUnrecordedLeap(t *testing.T) {
+	for stopped, pauses := range map[time.Duration]int{29 * time.Hour: 0, 31 * time.Hour: 1} {
+		s, _ := markPoolIn(t, event.Format04)
+		s.must(admin, &RenewCommandKey{Key: [16]byte{1}})
+		s.standsIn = false
+		s.now += event.Time(stopped)
+		s.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
+		if got := s.loaded(); got.Outdated() || len(got.DeletionPauses()) != pauses {
+			t.Errorf("after %v: format %s, paused by %q", stopped, got.Format(), pauseCauses(got))
+		}
+	}
 }
 
 func TestPreviousFormatIsNeverRaisedByItself(t *testing.T) {

@@ -52,6 +52,8 @@ func (n *Node) startupJobs() []jobs.Job {
 			Run: n.writeSnapshots, Problem: n.views.Snapshots.Err},
 		{Name: "lost-nodes", Does: "ends the sessions of lost nodes", Every: twiceASecond, LeaderOnly: true,
 			Run: agent.WhileDeciding(agent.RecordLostNodes), Reset: agent.ForgetSilentNodes},
+		{Name: "older-nodes", Does: "lets a node of an older release lead a pool that is too old for this one",
+			Every: 2 * time.Second, LeaderOnly: true, Run: agent.WhileDeciding(agent.YieldToOlderNodes)},
 		{Name: "command-key", Does: "renews the key that identifies repeated commands",
 			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileServing(agent.RenewCommandKey)},
 		{Name: "wall-crossings", Does: "ends wall crossings whose time is over",

@@ -56,7 +56,7 @@ func NewRecorder(pool Pool, node event.NodeID, logger *slog.Logger) *Recorder {
 
 // Add adds the receipt of a device. It does not keep the receipt.
 func (r *Recorder) Add(user event.Principal, endpoint event.Endpoint, room event.RoomID, receipt *event.Receipt) {
-	r.add(&entry{user: user, device: chat.DeviceOf(r.pool.State(), endpoint), room: room, receipt: *receipt})
+	r.add(&entry{user: user, device: received.DeviceOf(endpoint), room: room, receipt: *receipt})
 }
 
 // Answered notes a message that a user has written on a SIP device. It marks as read what that sign-in has displayed.

@@ -38,11 +38,10 @@ type Agent struct {
 	silent     []event.NodeID // at the last run of RecordLostNodes
 	clockAsked time.Time      // when RecordClockLeaps last made the leader date an entry
 
-	awaitsFormat atomic.Bool // this node has caught up, and the pool is outdated
+	awaitsFormat atomic.Bool  // this node has caught up, and the pool is outdated
+	olderVoter   event.NodeID // at the last run of YieldToOlderNodes
 
 	recovering panics.PlainMutex // locked while a recovery is recorded
-
-	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old to record it
 }
 
 // Request returns a command in the name of this node.

@@ -20,7 +20,7 @@ func (a *Agent) Voters(ctx context.Context) ([]event.NodeID, error) {
 
 // SetVoters implements raftnode.Choice.
 func (a *Agent) SetVoters(ctx context.Context, nodes []event.NodeID) error {
-	if a.State().Outdated() { // a node of 0.2 would stop at the event
+	if !a.State().CanStore(&event.VotersChosen{}) {
 		return nil
 	}
 	err := a.decideHere(ctx, a.Request(&chat.ChooseVoters{Nodes: nodes}))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode/sequencer"
@@ -19,21 +18,13 @@ func uptime() event.Time { return event.Time(time.Since(processStart)) }
 // Date implements sequencer.Dater.
 func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
 	d.dating = d.state.Date(d.node, chat.Reading{Now: now, Steady: steady, BehindBefore: d.dating.Behind})
-	if d.dating.Leap != "" && d.state.Outdated() && len(d.dating.Events) == 0 {
-		d.leapt(d.dating.Leap)
-	}
 	return sequencer.Dating{At: d.dating.At, LogTime: d.dating.LogTime, Events: d.dating.Events}
 }
 
-// RecordClockLeaps records leaps of the clock that no command brings into the log. A former leader may know of one too.
+// RecordClockLeaps records leaps of the clock that no command brings into the log.
 func (a *Agent) RecordClockLeaps(ctx context.Context) error {
 	st, now := a.State(), a.Raft.Now()
-	switch leap := a.unrecordedLeap.Load(); {
-	case leap != nil:
-		if _, err := a.Submit(ctx, &chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err != nil {
-			return err
-		}
-		a.unrecordedLeap.Store(nil)
+	switch {
 	case !a.IsLeader() || !st.StandsStill(now):
 		a.clockAsked = time.Time{}
 	case time.Since(a.clockAsked) > time.Minute || st.ConfirmsClock(now):
@@ -50,9 +41,6 @@ func (a *Agent) RecordClockLeaps(ctx context.Context) error {
 // ClockObjection holds automatic deletion back for a leap of the clock that is not in the log as a pause. own
 // is the clock of this machine.
 func (a *Agent) ClockObjection(own event.Time) error {
-	if leap := a.unrecordedLeap.Load(); leap != nil {
-		return fmt.Errorf("%s. Check the clocks of all nodes", *leap)
-	}
 	return doubtClock(a.State(), own, a.Raft.Now())
 }
 

@@ -14,10 +14,10 @@ const (
 	hour  = event.Time(time.Hour)
 )
 
-// poolWithKeys returns a pool of format 0.4 that has renewed its command key at some times.
+// poolWithKeys returns a pool that has renewed its command key at some times.
 func poolWithKeys(t *testing.T, times ...event.Time) *chat.State {
 	s := chat.NewState()
-	events := []event.Envelope{{At: start, Event: &event.PoolFormed{Domain: "a.test", Format: event.Format04}}}
+	events := []event.Envelope{{At: start, Event: &event.PoolFormed{Domain: "a.test", Format: event.NewestFormat}}}
 	for _, at := range times {
 		events = append(events, event.Envelope{At: at, Event: &event.CommandKeySet{Key: make([]byte, 16)}})
 	}
@@ -47,20 +47,5 @@ func TestDoubtsAboutTheClock(t *testing.T) {
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
-	}
-}
-
-// The log of format 0.4 cannot record a leap, so the leader keeps it until the format is raised.
-func TestLeapInAnOutdatedPoolStopsDeletion(t *testing.T) {
-	a := new(Agent)
-	d := &decider{state: poolWithKeys(t, start), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
-	if d.Date(start+29*hour, time.Second); a.unrecordedLeap.Load() != nil {
-		t.Fatal("29 hours count as a leap")
-	}
-	if d.Date(start+48*hour, time.Second); a.unrecordedLeap.Load() == nil {
-		t.Fatal("two days do not count as a leap")
-	}
-	if err := a.ClockObjection(start + 48*hour); err == nil || !strings.Contains(err.Error(), "Check the clocks") {
-		t.Errorf("the objection does not say what to do: %v", err)
 	}
 }

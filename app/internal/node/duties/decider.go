@@ -41,8 +41,7 @@ type decider struct {
 	recent []event.Envelope
 
 	node   event.NodeID
-	dating chat.Dating  // of the entry that is being decided
-	leapt  func(string) // gets a leap that the format of the log cannot record
+	dating chat.Dating // of the entry that is being decided
 
 	// recovery returns the recovery that this node has still to record. It is nil once there is none.
 	recovery func() (*event.PoolRecovered, error)
@@ -204,7 +203,7 @@ func (a *Agent) Scratch(
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
 	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
 		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds, wasWrong: v.StateWasWrong, isCopied: v.StateIsCopied,
-		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
+		node: a.Node()}
 	d.takeLexiconsFrom(a.Policies.Get)
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

@@ -4,16 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 )
-
-// leadsOlderNodesFor is how long a leader of an outdated pool waits for the other nodes to start with this release.
-// Then it lets one of them lead, so that they can serve their clients.
-const leadsOlderNodesFor = 3 * time.Second
 
 // awaitFormat returns when the pool is not outdated. It raises the format once all members last ran this release.
 func (a *Agent) awaitFormat(ctx context.Context) error {
@@ -22,22 +17,11 @@ func (a *Agent) awaitFormat(ctx context.Context) error {
 	}
 	a.awaitsFormat.Store(true)
 	defer a.awaitsFormat.Store(false)
-	from, leadsSince := a.State().Format(), time.Now()
+	from := a.State().Format()
 	for a.State().Outdated() {
-		members := a.memberIDs()
-		older := a.State().OlderMembers(members)
-		var err error
-		switch {
-		case len(older) == 0:
+		err := a.Return(ctx) // `pool upgrade finish` of the previous release refuses while a node counts as lost
+		if members := a.memberIDs(); err == nil && len(a.State().OlderMembers(members)) == 0 {
 			_, err = a.Submit(ctx, &chat.RaiseFormat{Members: members})
-		case !a.IsLeader():
-			leadsSince = time.Now()
-		case time.Since(leadsSince) > leadsOlderNodesFor:
-			err = a.handOverToOneOf(ctx, older)
-			leadsSince = time.Now()
-		}
-		if err == nil {
-			err = a.Return(ctx) // `pool upgrade finish` of the previous release refuses while a node counts as lost
 		}
 		if err != nil {
 			a.Logger.Debug("a step of the upgrade has failed; this node tries again", "error", err)
@@ -51,13 +35,25 @@ func (a *Agent) awaitFormat(ctx context.Context) error {
 	return nil
 }
 
-// handOverToOneOf gives the leadership to one of some nodes, if one of them votes and answers.
-func (a *Agent) handOverToOneOf(ctx context.Context, nodes []event.NodeID) error {
+// YieldToOlderNodes gives the leadership of an outdated pool to a voter that runs an earlier release. This node would
+// refuse the commands of that voter's clients.
+func (a *Agent) YieldToOlderNodes(ctx context.Context) error {
+	st, seenBefore := a.State(), a.olderVoter
+	a.olderVoter = ""
+	if !st.Outdated() {
+		return nil
+	}
+	older := st.OlderMembers(a.memberIDs())
 	members, _ := a.Raft.Presence()
 	for _, m := range members {
-		if m.Answers && m.Votes && slices.Contains(nodes, m.ID) {
-			return a.Raft.Transfer(ctx, m.ID)
+		if m.ID == a.Node() || !m.Answers || !m.Votes || !slices.Contains(older, m.ID) {
+			continue
 		}
+		a.olderVoter = m.ID
+		if m.ID != seenBefore { // it may have this release, and be about to record its start
+			return nil
+		}
+		return a.Raft.Transfer(ctx, m.ID)
 	}
 	return nil
 }

@@ -1,11 +1,14 @@
 package pool
 
 import (
+	"fmt"
 	"strings"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 )
 
 // NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.8.
@@ -22,7 +25,23 @@ func (d Decider) RaiseFormat(c *RaiseFormat) (rules.Decision, error) {
 	if !d.State.Outdated() || len(c.Members) == 0 || len(d.State.OlderMembers(c.Members)) > 0 {
 		return rules.Decision{}, nil
 	}
-	return d.One("", &event.FormatRaised{Format: event.PreviousFormat}, rules.Result{})
+	var events []event.Draft
+	if pause := d.unrecordedLeap(); pause != nil {
+		events = append(events, d.Draft("", pause))
+	}
+	return rules.Decision{Events: append(events, d.Draft("", &event.FormatRaised{Format: event.PreviousFormat}))}, nil
+}
+
+// unrecordedLeap returns the pause for a leap of the clock that the pool's format could not record, or nil. A pool that
+// serves renews its command key every day, and an outdated one does not, so the key's age shows the leap.
+func (d Decider) unrecordedLeap() *event.DeletionPaused {
+	key, pause := d.State.CommandKeys.Present, &event.DeletionPaused{Cause: event.PausedByClock}
+	if d.State.CanStore(pause) || key.Offset == 0 || d.Env.At-key.At <= state.LargeSkip {
+		return nil
+	}
+	pause.Detail = fmt.Sprintf("the pool was stopped after %s, or the clock has leapt since",
+		key.At.UTC().Format(time.RFC3339))
+	return pause
 }
 
 // FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command

@@ -40,7 +40,7 @@ type ChangeRoom struct {
 type RemoveRoom struct {
 	ID   event.RoomID `wire:"1"`
 	Look Look         `wire:"2"`
-	// OnlyUnused refuses the removal of a room that has ever had a message.
+	// OnlyUnused refuses the removal of a room that has ever had a message. Only nodes of the previous release send it.
 	OnlyUnused bool `wire:"3"`
 	// ReadUnlogged says that Look also covers the messages that are hidden, or were posted while the history was off.
 	ReadUnlogged bool `wire:"4"`
