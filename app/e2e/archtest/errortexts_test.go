@@ -34,7 +34,6 @@ var readsErrorText = map[string]string{
 	"lync.isCutOff":             ofLibrary,
 	"projections.damaged":       ofLibrary,
 	"proof.isAmbiguousKey":      ofLibrary,
-	"raftnode.lacksProtocol":    ofLibrary,
 	"raftnode.noteCertificate":  ofLibrary,
 	"refusals.describe":         ofLibrary,
 	"store.IsNotFound":          ofLibrary,

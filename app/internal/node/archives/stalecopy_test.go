@@ -71,6 +71,7 @@ func TestWhoAcceptsAnOldCopy(t *testing.T) {
 				a.Config.TLS.Key = filepath.Join(filepath.Dir(dir), "node.key")
 			}
 			if c.isRestored {
+				w.RaiseFormat(event.PreviousFormat)
 				w.Must(chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true},
 					Command: &chat.RecordRecovery{Recovery: event.PoolRecovered{Timeline: 1}}})
 			}
