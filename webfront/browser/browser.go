@@ -236,7 +236,6 @@ func New(c Config) *Front {
 		{"GET", "/mentions", asSearch((*call).listMentions)},
 		{"GET", "/threads", asSearch((*call).listThreads)},
 		{"POST", "/direct", (*call).openDirect},
-		{"POST", "/read", (*call).markAllRead},
 		{"POST", "/catch-up", (*call).markRoomsAndThreads},
 		{"POST", "/catch-up/undo", (*call).undoCatchUp},
 		{"GET", "/categories", (*call).categories},

@@ -44,9 +44,7 @@ type formerThread struct {
 // markRoomsAndThreads marks rooms and their threads as read, each up to the message that the client knows.
 func (c *call) markRoomsAndThreads() error {
 	var in struct {
-		Rooms        map[event.RoomID]uint64 `json:"rooms"`
-		KeepMentions bool                    `json:"keep_mentions"`
-
+		Rooms      map[event.RoomID]uint64 `json:"rooms"`
 		KeepUrgent bool                    `json:"keep_urgent"` // mentions, and the new matches that are urgent
 		TopicFeeds map[string]event.Offset `json:"topic_feeds"` // their new positions
 	}
@@ -74,7 +72,7 @@ func (c *call) markRoomsAndThreads() error {
 		mark := st.Mark(user, id)
 		marker := event.RoomMarker{Room: id, Read: min(in.Rooms[id], room.LastMessage)} // later mentions are not known
 		passed := skippable(marker.Read, unseen[id], slices.Concat(matches[id], mark.Skipped))
-		if in.KeepMentions || in.KeepUrgent {
+		if in.KeepUrgent {
 			marker.Skipped = skippable(marker.Read, unseen[id], urgent[id])
 		}
 		if read := st.ReadUpTo(&room, user); read < marker.Read || len(marker.Skipped) < len(passed) {

@@ -12,9 +12,9 @@ import (
 	"parley/projections/mentions"
 )
 
-func (b *tab) catchUp(upTo map[event.RoomID]uint64, keepMentions bool) (undo catchUpUndo) {
+func (b *tab) catchUp(upTo map[event.RoomID]uint64, keepUrgent bool) (undo catchUpUndo) {
 	b.t.Helper()
-	b.ask("POST", "/catch-up", body{"rooms": upTo, "keep_mentions": keepMentions}, &undo, 200)
+	b.ask("POST", "/catch-up", body{"rooms": upTo, "keep_urgent": keepUrgent}, &undo, 200)
 	return undo
 }
 
@@ -44,11 +44,11 @@ func TestCatchUpKeepsMentionsAndCanBeUndone(t *testing.T) {
 	alice.ask("PUT", threadPath(lobby, question), body{"read": 6}, nil, 200)
 	upTo := map[event.RoomID]uint64{lobby: 7, h.rooms["Board"]: 1, "none": 1}
 
-	for keepMentions, left := range map[bool]string{true: "[2 5 7]", false: "[]"} {
-		undo := alice.catchUp(upTo, keepMentions)
+	for keepUrgent, left := range map[bool]string{true: "[2 5 7]", false: "[]"} {
+		undo := alice.catchUp(upTo, keepUrgent)
 		alice.wantWaiting(lobby, "read 7 seen [] mentions "+left)
 		h.wantUnreadReplies(t, "alice", 1)
-		if again := alice.catchUp(upTo, keepMentions); len(again.Rooms)+len(again.Threads) > 0 {
+		if again := alice.catchUp(upTo, keepUrgent); len(again.Rooms)+len(again.Threads) > 0 {
 			t.Errorf("a second request has marked %+v", again)
 		}
 		alice.ask("POST", "/catch-up/undo", undo, nil, 204)

@@ -18,7 +18,7 @@ var routesOfGuests = routeSet(`
 	GET /me/push; PUT /me/push; DELETE /me/push; PUT /me/presence; GET /me/notice; PUT /me/notice;
 	GET /events; PUT /presence; GET /messages; GET /mentions; GET /threads; POST /direct; POST /reports;
 	GET /people; GET /directory; GET /people/{address}; GET /people/{address}/picture;
-	POST /read; POST /catch-up; POST /catch-up/undo; GET /files/{file}/{name};
+	POST /catch-up; POST /catch-up/undo; GET /files/{file}/{name};
 	GET /rooms; POST /rooms/{room}/enter; POST /rooms/{room}/leave; PUT /rooms/{room}/follow; PUT /rooms/{room}/mark;
 	GET /rooms/{room}/members; PUT /rooms/{room}/read; GET /rooms/{room}/history; GET /rooms/{room}/names;
 	POST /rooms/{room}/files/{key}; GET /rooms/{room}/posts; POST /rooms/{room}/posts;

@@ -65,7 +65,9 @@ func TestJoinAndLeave(t *testing.T) {
 	step("last", "Hallfalse false 3 4 [] []", func() { post("four") })
 	step("room", "Hallfalse false 3 4 [] []none", mark(body{"notify": "none"}))
 	step("mentions", "Hallfalse false 1 4 [] [2]none", mark(body{"unread_from": 2}))
-	step("room", "Hallfalse false 4 4 [] []none", func() { alice.ask("POST", "/read", body{"rooms": body{string(hall): 4, "none": 1}}, nil, 204) })
+	step("room", "Hallfalse false 4 4 [] []none", func() {
+		alice.catchUp(map[event.RoomID]uint64{hall: 4, "none": 1}, false)
+	})
 	step("gone", unlisted, mark(body{"joined": false}))
 
 	alice.ask("PUT", path+"/mark", body{"notify": "loud"}, nil, 400)

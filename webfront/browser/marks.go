@@ -61,27 +61,6 @@ func (c *call) markRead() error {
 	return nil
 }
 
-// markAllRead marks rooms as read, each up to the message that the client knows.
-func (c *call) markAllRead() error {
-	var in struct {
-		Rooms map[event.RoomID]uint64 `json:"rooms"`
-	}
-	if err := answer.Read(c.r, &in); err != nil {
-		return err
-	}
-	all := new(chat.MarkAllRead)
-	for id, read := range in.Rooms {
-		all.Rooms, all.Read = append(all.Rooms, id), append(all.Read, read)
-	}
-	if len(all.Rooms) > 0 {
-		if _, err := c.do(all, event.CommandID{}); err != nil {
-			return err
-		}
-	}
-	c.w.WriteHeader(http.StatusNoContent)
-	return nil
-}
-
 // setMark changes what a room is to the user, and answers with the room.
 func (c *call) setMark() error {
 	var in struct {
