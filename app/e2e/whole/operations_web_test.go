@@ -111,8 +111,8 @@ func searchRoom(w *world) {
 
 func markRead(w *world, m *message) {
 	p := w.somebodyIn(m.room)
-	request := pick(w.dice, `PUT /rooms/%s/read {"id":%d}`, `POST /read {"rooms":{"%s":%d}}`,
-		`POST /catch-up {"rooms":{"%s":%d},"keep_mentions":true}`)
+	request := pick(w.dice, `PUT /rooms/%s/read {"id":%d}`, `POST /catch-up {"rooms":{"%s":%d}}`,
+		`POST /catch-up {"rooms":{"%s":%d},"keep_urgent":true}`)
 	w.allowReadingUpTo(p, m)
 	reply := w.web(p)(request, m.room.id, m.latest)
 	if strings.Contains(request, "catch-up") && reply.OK() && w.dice.oneIn(2) {

@@ -200,10 +200,9 @@ var pageExamples = []example{
 	{route: "PUT /chat/v1/rooms/{room}/read", body: `{"id":1}`,
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
 			"That joins the room, unless `visit` is true. `unshown_from` [keeps urgent matches](unread.md)"},
-	{route: "POST /chat/v1/read", purpose: "The same for up to 1,000 `rooms`, each id with that of a message", body: `{"rooms":{}}`},
-	{route: "POST /chat/v1/catch-up", body: `{"rooms":{},"keep_mentions":true}`,
-		purpose: "The same with their threads. `keep_urgent` also keeps [urgent matches](unread.md), " +
-			"and `topic_feeds` has new positions by id. The answer says what was unread"},
+	{route: "POST /chat/v1/catch-up", body: `{"rooms":{},"keep_urgent":true}`,
+		purpose: "The same for `rooms` and their threads. `keep_urgent` keeps mentions and " +
+			"[urgent matches](unread.md), and `topic_feeds` has new positions by id. The answer says what was unread"},
 	{route: "POST /chat/v1/catch-up/undo", purpose: "Make unread again what that answer names", body: `{}`},
 	{route: "GET /chat/v1/mentions", purpose: "The unread and the newest messages that mention the user"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},

@@ -80,7 +80,6 @@ var requestsOfGuests = []string{
 	`GET /messages?topic_feed=all`,
 	`GET /mentions`,
 	`GET /threads`,
-	`POST /read {"rooms":{"{room}":1}}`,
 	`POST /catch-up {"rooms":{"{room}":1}}`,
 	`POST /catch-up/undo {"rooms":[{"room":"{room}"}]}`,
 	`PUT /presence?tab=1&person={who}`,

@@ -22,7 +22,6 @@ var userRequestsWithoutContent = []string{
 	`POST /chat/v1/catch-up {"rooms":{"{room}":2}}`,
 	`POST /chat/v1/catch-up/undo {"rooms":[{"room":"{room}"}]}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`,
-	`POST /chat/v1/read {"rooms":{"{room}":2}}`,
 	`GET /chat/v1/rooms/{room}/members`,
 	`PUT /chat/v1/presence?tab=1&person=somebody@example.com`,
 	`GET /chat/v1/directory`,
