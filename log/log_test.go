@@ -9,6 +9,8 @@ import (
 	"parley/log/logtest"
 )
 
+//suite:core it has the audit log
+
 func TestConformance(t *testing.T) {
 	logtest.Run(t, func(fs vfs.FS, dir string, o log.Options) (*log.Log, error) {
 		o.FS = fs

@@ -13,6 +13,8 @@ import (
 	"parley/log/event"
 )
 
+//suite:core it checks stored proofs
+
 func verify(args ...string) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer
 	code = run(args, nil, &out, &err)

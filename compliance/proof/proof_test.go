@@ -25,6 +25,8 @@ import (
 	"parley/log/event"
 )
 
+//suite:core it checks stored proofs
+
 const (
 	feed = "archive"
 	room = event.RoomID("11111111-1111-1111-1111-111111111111")

@@ -8,6 +8,7 @@ import (
 )
 
 //suite:cost long=80
+//suite:core it has the rules of all rooms
 
 // EditRoles returns only entries that change, by principal. Edits apply in order.
 func TestEditRoles(t *testing.T) {

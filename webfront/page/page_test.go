@@ -8,6 +8,8 @@ import (
 	"testing"
 )
 
+//suite:core any change of the web client can break it
+
 // firstLoad returns the names of the scripts and style sheets that the HTML page asks for.
 func firstLoad(t *testing.T) (names []string) {
 	page := httptest.NewRecorder()

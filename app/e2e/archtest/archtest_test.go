@@ -15,6 +15,8 @@ import (
 	"testing"
 )
 
+//suite:core any change of the source or the manual can break it
+
 const module = "parley"
 
 const parseMode = parser.ParseComments | parser.SkipObjectResolution

@@ -14,6 +14,8 @@ import (
 	"parley/log/event"
 )
 
+//suite:core it opens stored data directories
+
 var owner = Owner{Node: released.Node, PoolURI: "sip:parley@contoso.test", Authorities: []string{"aa"}}
 
 // used creates a directory that its node has claimed.

@@ -11,6 +11,8 @@ import (
 	"testing"
 )
 
+//suite:core any change of the manual can break it
+
 var update = flag.Bool("update", false, "draw the charts of docs/reference/performance.md from its tables")
 
 // bar is a row of a table whose only figure is a time in seconds.

@@ -6,6 +6,8 @@ import (
 	"testing/fstest"
 )
 
+//suite:core any new test can break it
+
 func treeOf(t *testing.T, sources map[string]string) *tree {
 	t.Helper()
 	files := fstest.MapFS{}
