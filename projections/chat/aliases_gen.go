@@ -676,10 +676,6 @@ type Join = rooms.Join
 // changed since, still blocks the removal.
 type Look = rooms.Look
 
-// MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that
-// By does not see, and puts none into the list.
-type MarkAllRead = rooms.MarkAllRead
-
 // MarkChange is what a ChangeMark does.
 type MarkChange = rooms.MarkChange
 

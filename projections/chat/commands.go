@@ -12,7 +12,7 @@ import (
 )
 
 // commands has one row for each command: its number, who may give it, and the function that decides it. Numbers travel
-// between nodes of different versions and are never reused. Number 180 belonged to a command that is deleted.
+// between nodes of different versions and are never reused. 149 and 180 belonged to commands that are deleted.
 var commands = []row{
 	command(1, anyUser(roles.ActAsUser), rooms.Decider.Join),
 	command(2, anyUser(roles.ActAsUser), rooms.Decider.Part),
@@ -187,7 +187,6 @@ var commands = []row{
 	command(146, anyUser(roles.ActAsUser), rooms.Decider.ChangeTopicFeed),
 	command(147, anyUser(roles.ActAsUser), rooms.Decider.SeeTopicFeed),
 	command(152, anyUser(roles.ActAsUser), rooms.Decider.ChangeSection),
-	command(149, anyUser(roles.ActAsUser), rooms.Decider.MarkAllRead),
 	command(129, anyUser(roles.ActAsUser), rooms.Decider.MoveReadMarkers),
 	command(150, anyUser(roles.ActAsUser), rooms.Decider.OpenDirect),
 	command(151, users(roles.ActAsUser), rooms.Decider.AddColleagues),

@@ -62,7 +62,7 @@ func TestListing(t *testing.T) {
 		{role(0), 2},
 		{mark(ChangeMark{Change: MarkUnread, Read: 2}), 9},
 		{mark(ChangeMark{Change: MarkUnread, Read: 5}), 10},
-		{func() { s.must(as("bob"), &MarkAllRead{Rooms: []event.RoomID{"gone", hall}, Read: []uint64{1, 11}}) }, 2},
+		{mark(ChangeMark{Change: MarkVisit, Read: 11}), 2},
 		{mark(ChangeMark{Change: MarkFollow}), 3},
 		{mark(ChangeMark{Change: MarkLeave}), -1},
 		{role(member), 1},

@@ -31,7 +31,7 @@ var unreached = []struct{ commands, reason string }{
 	{"SubscribePush", "only with a push service: webfront/browser"},
 	{"ChangeFeedHold", "only with WORM storage: webfront/realbrowser"},
 	{"RecordRollback", "only after a loss of events, which changes answers: app/e2e/whole/evidence"},
-	{"PauseDeletion", "only in an earlier format, or after a leap of the real clock: app/internal/node"},
+	{"PauseDeletion", "only from a node of the previous release: projections/chat"},
 	{"ShrinkCut", "only for a target that refuses a batch: compliance"},
 	{"ChooseVoters", "only while a standby has taken over a vote: app/e2e/processes"},
 	{byTheClock, "only if a job happens to run: app/internal/node"},

@@ -28,6 +28,7 @@ func TestOrder(t *testing.T) {
 			n := adminapi.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: s, Ready: s != "" && s != adminapi.StateDown}
 			if s == "" {
 				n.State, n.Problems = adminapi.StateVoter, []string{"vote: it catches up"}
+				n.Failing = []string{"vote"}
 			}
 			all = append(all, n)
 		}

@@ -135,12 +135,6 @@ func (m *Look) code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
-func (m *MarkAllRead) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Rooms)
-	wire.Uints(c, 2, &m.Read)
-}
-
-// Code reads or writes the fields in the wire format.
 func (m *OpenDirect) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.With)
 	c.Bool(2, &m.Notes)

@@ -1,7 +1,6 @@
 package rooms
 
 import (
-	"errors"
 	"slices"
 
 	"parley/log/event"
@@ -109,27 +108,6 @@ func (d Decider) ChangeMark(c *ChangeMark) (rules.Decision, error) {
 func markedEvent(m *state.Mark) *event.Marked {
 	return &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped,
 		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds, Seen: m.Seen}
-}
-
-// MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that
-// By does not see, and puts none into the list.
-type MarkAllRead struct {
-	Rooms []event.RoomID `wire:"1"`
-	Read  []uint64       `wire:"2"`
-}
-
-func (d Decider) MarkAllRead(c *MarkAllRead) (out rules.Decision, err error) {
-	if len(c.Rooms) > MaxJoinRooms || len(c.Rooms) != len(c.Read) || len(state.Sorted(c.Rooms)) != len(c.Rooms) {
-		return out, refusal.Refuse(refusal.CodeInvalid, "cannot mark the rooms as read: name at most %d, each once and with a message", MaxJoinRooms)
-	}
-	for i, id := range c.Rooms {
-		one, err := d.ChangeMark(&ChangeMark{Room: id, Change: MarkVisit, Read: c.Read[i]})
-		if err != nil && !errors.Is(err, refusal.ErrNotFound) {
-			return rules.Decision{}, err
-		}
-		out.Events = append(out.Events, one.Events...)
-	}
-	return out, nil
 }
 
 func (d Decider) mayFollow() error {
