@@ -104,8 +104,8 @@ step_stress() {
     -go "$GO" -dir "$TEST_PROGRAMS/tests" -- -vet=off "$link_flags -s -w" <"$TEST_PROGRAMS/plan"
 }
 
-# run_ci [STEP...] runs short tests that `make test` leaves out, and one part of the rotation. Only a whole run that has passed
-# with the part whose turn it is moves the rotation on.
+# run_ci [STEP...] runs short tests that `make test` leaves out, and one part of the rotation. The rotation moves on
+# only after a whole run has passed with the part whose turn it is.
 run_ci() {
   local steps
   part=${PART:-$(next_part)}
