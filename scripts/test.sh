@@ -118,7 +118,7 @@ run_ci() {
 }
 
 run_long() {
-  local steps="upgrade $rotation"
+  local steps="other upgrade $rotation"
   if [ -n "$part" ]; then
     steps=$(testplan steps "$part")
   fi

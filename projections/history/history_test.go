@@ -374,3 +374,34 @@ func TestRemovedBytesLeaveTheFiles(t *testing.T) {
 		t.Errorf("closed: %v", err)
 	}
 }
+
+// From returns the message with an id, or the next one if that is gone.
+func TestFrom(t *testing.T) {
+	l := projectionstest.NewLog(t)
+	_, h, r := open(t, vfs.NewMem(), l)
+	projectionstest.NewLife(l, 5).Steps(400)
+	head := l.Head().Offset
+	projectionstest.Wait(t, r, head)
+	gaps := 0
+	for room, all := range archive(t, l, head) {
+		var previous uint64
+		for _, m := range all {
+			if got, err := h.From(room, m.ID); err != nil || !reflect.DeepEqual(got, m) {
+				t.Errorf("from %d: %+v, %v", m.ID, got, err)
+			}
+			if previous+1 < m.ID {
+				gaps++
+				if got, err := h.From(room, m.ID-1); err != nil || got.ID != m.ID {
+					t.Errorf("from %d, which is not there: %d, %v", m.ID-1, got.ID, err)
+				}
+			}
+			previous = m.ID
+		}
+		if got, err := h.From(room, previous+1); err != nil || got.ID != 0 {
+			t.Errorf("behind the last message: %+v, %v", got, err)
+		}
+	}
+	if gaps == 0 {
+		t.Error("no room lacks a message")
+	}
+}

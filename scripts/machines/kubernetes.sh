@@ -199,14 +199,20 @@ pod_ids() {
 }
 
 upgrade_an_outdated_pool() {
-  local pods
+  local pods replacer
   say "replace all pods at once"
   start_posting outdated
+  kubectl patch statefulset parley --patch \
+    '{"spec": {"updateStrategy": {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}}}' # as in release 0.3
+  eval "$(grep -o 'kubectl patch statefulset[^`]*' "$guide")"
   follow Upgrade
   pods=$(pod_ids)
   refuses 'a rolling upgrade to .* needs format' follow "Replace the pods"
   [ "$(pod_ids)" = "$pods" ]
-  follow "Replace all pods at once"
+  follow "Replace all pods at once" >replacement 2>&1 &
+  replacer=$!
+  eventually test ! -e /proc/$replacer
+  wait $replacer
   eventually all_ready
   parley pool upgrade finish --force
   stop_posting

@@ -323,7 +323,8 @@ var plantedBugs = append([]plantedBug{
 	}},
 	{"health", "a node panics or ends", "post#1", planted.Bug{
 		Name: "a job follows a nil pointer", File: "app/internal/node/duties/clock.go",
-		Is: "case leap != nil:", Becomes: "case BUG || leap != nil:",
+		Is:      "st, now := a.State(), a.Raft.Now()\n",
+		Becomes: "st, now := a.State(), a.Raft.Now()\nif BUG { st = nil; now = st.At() }\n",
 	}},
 	{"health", "a job fails: disk-growth", "post#1", planted.Bug{
 		Name: "a job writes into a missing directory", File: "app/internal/node/health/growth.go",

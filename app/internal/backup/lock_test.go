@@ -82,7 +82,7 @@ func TestPassphrase(t *testing.T) {
 }
 
 // Files of version 1 are encrypted with the passphrase itself.
-func TestPassphraseOfVersion1(t *testing.T) {
+func TestStoredPassphraseOfVersion1(t *testing.T) {
 	suite.Long(t)
 	s := reopen(t, filepath.Join("testdata", "format1"))
 	if r, err := s.Apply(t.Context(), Moment{}, keyFor(t, "secretsecret"), nil, nil); err != nil || r.Event != 25 {

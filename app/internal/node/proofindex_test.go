@@ -150,7 +150,7 @@ func TestFollowersCatchAWrongIndex(t *testing.T) {
 }
 
 // The first root of a pool of release 0.1 covers the earlier events.
-func TestIndexOfAnUpgradedPool(t *testing.T) {
+func TestStoredEventsAreIndexed(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	x := newTimeTravel(t)

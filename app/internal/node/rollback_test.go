@@ -3,7 +3,6 @@ package node
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,7 +15,7 @@ import (
 )
 
 // An old copy of the disk is noticed even if its format had no timelines.
-func TestRollbackToAnOutdatedFormat(t *testing.T) {
+func TestStoredDataIsNoticedAsARollback(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	x := newTimeTravel(t)
@@ -32,8 +31,7 @@ func TestRollbackToAnOutdatedFormat(t *testing.T) {
 	x.cfg[0].Data = released.Unpack(t, t.TempDir())
 	x.start()
 	until(t, "a new timeline", func() bool { return x.state().Timeline() != 0 })
-	byRollback := func(p chat.DeletionPause) bool { return p.Cause == event.PausedByRollback }
-	if pauses := x.state().DeletionPauses(); !slices.ContainsFunc(pauses, byRollback) {
+	if pauses := x.state().DeletionPauses(); len(pauses) != 1 || pauses[0].Cause != event.PausedByRollback {
 		t.Errorf("the pauses are %+v", pauses)
 	}
 }

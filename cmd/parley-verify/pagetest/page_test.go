@@ -42,16 +42,22 @@ func TestPageInChromium(t *testing.T) {
 	t.Run("drop", func(t *testing.T) { takesDroppedFiles(openPage(t, browser)) })
 }
 
+func TestPageAgreesOnProofsOfReleases(t *testing.T) {
+	suite.Long(t)
+	agreesOnProofsOfReleases(openPage(t, startChromium(t)))
+}
+
 func TestPageInFirefox(t *testing.T) {
 	if *firefox == "" {
 		t.Skip("only with -firefox: make peers")
 	}
-	testPage(t, webdriver.StartFirefox(t, *firefox).Send)
+	browser := webdriver.StartFirefox(t, *firefox).Send
+	testPage(t, browser)
+	t.Run("releases", func(t *testing.T) { agreesOnProofsOfReleases(openPage(t, browser)) })
 }
 
 func testPage(t *testing.T, browser sender) {
 	for name, test := range map[string]func(*tab){
-		"releases": agreesOnProofsOfReleases,
 		"altered":  agreesOnBadInput,
 		"order":    showsProgressThenResultThenGaps,
 		"trial":    givesATrialCopyNoTick,

@@ -118,7 +118,7 @@ func TestReport(t *testing.T) {
 }
 
 // A report that version 0.2 has signed still verifies.
-func TestReleasedReport(t *testing.T) {
+func TestStoredReport(t *testing.T) {
 	public, err := os.ReadFile("testdata/0.2.vkey")
 	if err != nil {
 		t.Fatal(err)

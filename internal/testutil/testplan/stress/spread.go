@@ -99,5 +99,5 @@ func report(targets []*target) (text string, ok bool) {
 		}
 	}
 	fmt.Fprintf(&lines, "%d of %d tests have passed at least once. Failed packages: %d\n", all-unreached, all, failures)
-	return lines.String(), failures == 0
+	return lines.String(), failures == 0 && (all == 0 || unreached < all)
 }
