@@ -198,7 +198,8 @@ func TestOpenDeliveryKeepsItsFormWhenThePoolRises(t *testing.T) {
 
 		next := p.must(admin, &CutFeed{Feed: "mail", Epoch: epoch, First: 3, Last: 4}).Events[0].Event.(*event.FeedCut)
 		if feed, _ := p.loaded().Feed("mail"); next.Format != event.Format03 || feed.CutFormat != event.Format06 {
-			t.Errorf("after format %s, the next event names %q, and the form is %q", format, next.Format, feed.CutFormat)
+			t.Errorf("after format %s, the next event names %q, and the form is %q",
+				format, next.Format, feed.CutFormat)
 		}
 	}
 }

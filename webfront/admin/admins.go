@@ -24,7 +24,8 @@ func (a *API) adminRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []adminapi.Admin{}, Handle: a.listAdmins},
 		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: adminapi.Admin{}, Handle: a.getAdmin},
-		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: adminapi.AdminChange{}, Out: adminapi.Admin{},
+		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: adminapi.AdminChange{},
+			Out:    adminapi.Admin{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
 			Summary: "Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing"},
 	}

@@ -30,7 +30,8 @@ func (a *API) approvalRoutes() []core.Route {
 		{Method: "DELETE", Path: rule, Right: roles.AdminChange, Out: adminapi.ApprovalRule{}, Params: []core.Param{core.WhatIf}, Handle: a.setApprovals, Summary: "Ask to turn approvals off"},
 		{Method: "GET", Path: "/approvals", Right: roles.AdminRead, Summary: "Requests that wait for a second administrator, oldest first", Out: []adminapi.Approval{},
 			Params: []core.Param{core.ResultSize}, Handle: a.listApprovals},
-		{Method: "POST", Path: one + "/approve", Right: roles.ApprovalDecide, In: struct{}{}, Out: adminapi.ApprovalEnded{},
+		{Method: "POST", Path: one + "/approve", Right: roles.ApprovalDecide, In: struct{}{},
+			Out:    adminapi.ApprovalEnded{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.approve),
 			Summary: "Approve the request of another administrator; the change is made at once"},
 		{Method: "DELETE", Path: one, Right: roles.ApprovalDecide, Out: adminapi.ApprovalEnded{},
@@ -62,8 +63,9 @@ func (a *API) setApprovals(w http.ResponseWriter, r *http.Request) error {
 
 // showApproval returns a request, with an error if its effect is unknown. The caller must own s.
 func (a *API) showApproval(ctx context.Context, s *chat.State, x *chat.Approval) (adminapi.Approval, error) {
-	out := adminapi.Approval{Approval: x.Number, Applicant: x.Applicant, AskedAt: x.At.String(), Expires: x.Expires.String(),
-		What: strings.Join(x.What, "; "), Reason: x.Reason, Reach: x.Reach, State: "waiting",
+	out := adminapi.Approval{Approval: x.Number, Applicant: x.Applicant, AskedAt: x.At.String(),
+		Expires: x.Expires.String(),
+		What:    strings.Join(x.What, "; "), Reason: x.Reason, Reach: x.Reach, State: "waiting",
 		Approvers: []event.Principal{}}
 	plan, err := a.core.PlanOf(x.Number)
 	if err != nil {

@@ -139,7 +139,8 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	a.recordRefusedInStream(r, err)
 	compared := len(res.Rooms) > 0
 	for ; len(res.Rooms) > roomsInResult || len(res.Rooms) > 0 && err != nil; res.Rooms = res.Rooms[1:] {
-		if err := out.Add(comparedRoom{adminapi.ImportProgress{Pass: "compare", Rows: res.Rows}, &res.Rooms[0]}); err != nil {
+		compared := comparedRoom{adminapi.ImportProgress{Pass: "compare", Rows: res.Rows}, &res.Rooms[0]}
+		if err := out.Add(compared); err != nil {
 			return out.End(err)
 		}
 	}
@@ -172,7 +173,8 @@ func progress(s *answer.Stream) func(pass string, rows int) {
 	return func(pass string, rows int) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(adminapi.ImportProgress{Pass: pass, Rows: rows}) // if the client has gone, the request's context ends
+			// If the client has gone, the request's context ends.
+			_ = s.Object(adminapi.ImportProgress{Pass: pass, Rows: rows})
 		}
 	}
 }

@@ -126,7 +126,8 @@ func TestEffectOnAHoldWithRoomsNeedsOneSlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer done()
-	if effect := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect; effect.Unavailable != "" {
+	effect := want[[]adminapi.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect
+	if effect.Unavailable != "" {
 		t.Errorf("%+v", effect)
 	}
 }

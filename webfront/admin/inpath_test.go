@@ -21,7 +21,8 @@ func TestNameInQuery(t *testing.T) {
 	}
 	// Both spellings are one request.
 	for _, path := range []string{"/categories/-?in_path=2026%2F14", "/categories/2026%2F14"} {
-		if got := want[adminapi.Removed](f, 200, "DELETE", path, "", adminapi.KeyHeader, "k"); got.Removed != "2026/14" {
+		got := want[adminapi.Removed](f, 200, "DELETE", path, "", adminapi.KeyHeader, "k")
+		if got.Removed != "2026/14" {
 			t.Errorf("%s: %+v", path, got)
 		}
 	}

@@ -59,7 +59,8 @@ func TestInvitationOfAnAccountWithARoleWaitsOnlyInMemory(t *testing.T) {
 	want[any](f.fixture, 201, "POST", "/users", `{"user":"full"}`)
 	want[any](f.fixture, 200, "PATCH", "/admins/full@contoso.test", giveAuditor)
 	got := f.invite("", "Email\nfull@contoso.test")
-	if statusesOf(got) != "full queued" || f.listed("") != "" || !strings.Contains(fmt.Sprint(got.Warnings), "is lost") {
+	if statusesOf(got) != "full queued" || f.listed("") != "" ||
+		!strings.Contains(fmt.Sprint(got.Warnings), "is lost") {
 		t.Errorf("%s; listed: %s; warnings: %q", statusesOf(got), f.listed(""), got.Warnings)
 	}
 }

@@ -167,7 +167,8 @@ func progressIn(s *answer.Stream) func(done, total event.Offset) {
 	return func(done, total event.Offset) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(adminapi.VerifyProgress{Done: done, Total: total}) // if the client has gone, the request's context ends
+			// If the client has gone, the request's context ends.
+			_ = s.Object(adminapi.VerifyProgress{Done: done, Total: total})
 		}
 	}
 }

@@ -267,7 +267,8 @@ func withExcerpts(m adminapi.FoundMessage, excerpts []excerpt.OfFile) adminapi.F
 }
 
 func showOtherText(s *chat.State, t *desk.OtherText) adminapi.FoundMessage {
-	message := adminapi.Message{Room: chat.RoomURI(s.Domain(), t.Room), Offset: t.Offset, At: t.At, By: t.Author, Body: t.Text}
+	message := adminapi.Message{Room: chat.RoomURI(s.Domain(), t.Room), Offset: t.Offset, At: t.At,
+		By: t.Author, Body: t.Text}
 	found := adminapi.FoundMessage{Message: message, RoomName: t.RoomName, Author: t.Author, Text: t.Text, Kind: t.Kind}
 	return withExcerpts(found, t.Excerpts)
 }

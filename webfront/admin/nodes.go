@@ -149,7 +149,9 @@ type statusError struct {
 func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", e.node, e.status) }
 
 // FeedHoldings asks a node which deliveries of a feed it has in its directories.
-func (n *Nodes) FeedHoldings(ctx context.Context, m adminapi.Member, feed string) (out archivewatch.Holdings, err error) {
+func (n *Nodes) FeedHoldings(
+	ctx context.Context, m adminapi.Member, feed string,
+) (out archivewatch.Holdings, err error) {
 	err = n.askUpTo(ctx, m, "/node/feeds/"+feed+"/files", nil, 16<<20, &out)
 	return out, err
 }

@@ -139,7 +139,8 @@ func TestOfficerSeesEveryRequestAndDeclinesAnErasure(t *testing.T) {
 	token := f.asks("POST", "/admin-tokens?reason=new", fmt.Sprintf(`{"admin":"ola","sha256":%q}`, hashOf("x")))
 
 	listed := want[[]adminapi.Approval](f.fixture, 200, "GET", "/approvals", "", cora...)
-	f.is("may decline", each(listed, func(a adminapi.Approval) string { return fmt.Sprint(a.MayDecline) }), "[true false]")
+	f.is("may decline", each(listed, func(a adminapi.Approval) string { return fmt.Sprint(a.MayDecline) }),
+		"[true false]")
 	overview := want[adminapi.ComplianceOverview](f.fixture, 200, "GET", "/compliance-overview", "", cora...)
 	f.is("open requests", overview.OpenRequests, "2")
 	f.is("notified", slices.Contains(f.pool.State().ToBeTold(token.Approval), "sip:nick@contoso.test"), "true")

@@ -78,7 +78,8 @@ func TestStatus(t *testing.T) {
 func TestSilentNodeIsDownWithoutLeader(t *testing.T) {
 	f := newFixture(t, func(o *core.Options) { o.Silent = func(id event.NodeID) bool { return id == "n2" } })
 	f.pool.Nodes = []adminapi.Member{
-		{ID: "n1", State: adminapi.StateVoter}, {ID: "n2", State: adminapi.StateVoter}, {ID: "n3", State: adminapi.StateVoter},
+		{ID: "n1", State: adminapi.StateVoter}, {ID: "n2", State: adminapi.StateVoter},
+		{ID: "n3", State: adminapi.StateVoter},
 	}
 	all := want[[]adminapi.NodeStatus](f, 200, "GET", "/status", "")
 	if all[1].State != adminapi.StateDown || all[1].Lag != 0 || all[2].State != adminapi.StateVoter {
@@ -207,7 +208,8 @@ func TestMembership(t *testing.T) {
 func TestNinthMemberCanBeAddedByAddress(t *testing.T) {
 	f := newFixture(t)
 	f.pool.Change = func(string, event.NodeID) error { return nil }
-	f.pool.Nodes = []adminapi.Member{{ID: "n1", State: adminapi.StateLeader}, {ID: "n2"}, {ID: "n3"}, {ID: "n4"}, {ID: "n5"},
+	f.pool.Nodes = []adminapi.Member{{ID: "n1", State: adminapi.StateLeader}, {ID: "n2"}, {ID: "n3"},
+		{ID: "n4"}, {ID: "n5"},
 		{ID: "n6"}, {ID: "n17"}}
 	const add = "/members?what_if=true"
 	want[adminapi.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:18"}`)

@@ -45,7 +45,9 @@ func (p *fakeProver) Checkpoint(_ context.Context, since int64) (adminapi.LogChe
 	return adminapi.LogCheckpoint{Checkpoint: "pool\n7\n"}, p.broken
 }
 
-func (p *fakeProver) Prove(_ context.Context, feed string, from, to event.Offset, since, size int64) (adminapi.FeedProof, error) {
+func (p *fakeProver) Prove(
+	_ context.Context, feed string, from, to event.Offset, since, size int64,
+) (adminapi.FeedProof, error) {
 	p.feedName, p.from, p.to, p.since, p.size = feed, from, to, since, size
 	return adminapi.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool", Directory: "/archive"}, p.broken
 }

@@ -29,7 +29,8 @@ func TestRebuildIsKeptAliveOnRequest(t *testing.T) {
 		`"projection":"history"`: nil,
 		`{"problem":`:            chat.Refuse(chat.CodeConflict, "it has stopped"),
 	} {
-		r, err := http.NewRequestWithContext(t.Context(), "POST", node.URL+adminapi.Prefix+route+"?keep_alive=true", nil)
+		r, err := http.NewRequestWithContext(t.Context(), "POST",
+			node.URL+adminapi.Prefix+route+"?keep_alive=true", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -45,7 +45,8 @@ func TestReviewHideAndHold(t *testing.T) {
 		s.refused(404, chat.CodeNotFound, "POST", path, "")
 		before := s.head()
 		preview := s.do("POST", path+"?what_if=true", "", s.officer...)
-		if !strings.Contains(preview.Header().Get(adminapi.WarningHeader), "reveal the reporter") || s.head() != before {
+		if !strings.Contains(preview.Header().Get(adminapi.WarningHeader), "reveal the reporter") ||
+			s.head() != before {
 			t.Errorf("the preview of %s: %v %s", action, preview.Header(), preview.Body)
 		}
 		for range 2 {

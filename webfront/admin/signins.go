@@ -156,7 +156,8 @@ func (a *API) signOutSeveral(w http.ResponseWriter, r *http.Request, user event.
 		return fmt.Errorf("only %d of the sign-ins were ended; list them to see which remain: %w", done.Users, err)
 	}
 	a.core.Confirmed(r.Context(), w, done.Offset)
-	return answer.JSON(w, http.StatusOK, adminapi.SignedOut{User: user, Ended: "sign-ins " + listed, Offset: done.Offset})
+	return answer.JSON(w, http.StatusOK,
+		adminapi.SignedOut{User: user, Ended: "sign-ins " + listed, Offset: done.Offset})
 }
 
 // signOutsAtOnce is how many commands of signOutAll are in flight, so that they share commits.

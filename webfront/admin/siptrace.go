@@ -208,7 +208,9 @@ func (a *API) traceForPeer(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Trace implements Options.RemoteTrace.
-func (n *Nodes) Trace(ctx context.Context, m adminapi.Member, r siptrace.NodeRequest, emit func(siptrace.Record) error) error {
+func (n *Nodes) Trace(
+	ctx context.Context, m adminapi.Member, r siptrace.NodeRequest, emit func(siptrace.Record) error,
+) error {
 	const patience = 2 * siptrace.AliveEvery
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

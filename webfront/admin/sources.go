@@ -18,7 +18,8 @@ func (a *API) sourceRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/directories", Right: roles.UserRead, Summary: "LDAP directories with their last runs, by name", Out: []adminapi.Directory{}, Handle: a.listSources},
 		{Method: "GET", Path: one, Right: roles.UserRead, Summary: "One LDAP directory", Out: adminapi.Directory{}, Handle: a.getSource},
-		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: adminapi.DirectoryChange{}, Out: adminapi.Directory{},
+		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: adminapi.DirectoryChange{},
+			Out:    adminapi.Directory{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setSource),
 			Summary: "Add or change an LDAP directory; nothing is stored unless the bind works and the base exists"},
 		{Method: "DELETE", Path: one, Right: roles.DirectoryChange, Out: adminapi.Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeSource,
@@ -128,7 +129,8 @@ func (a *API) syncSource(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	res, err := a.Directories.Sync(r.Context(), name, o, *c, core.AsksWhatIf(r), progress(out))
 	a.recordRefusedInStream(r, err)
 	if res.Failure != "" {
-		_ = out.Object(failedSync{adminapi.ImportProgress{Pass: "report"}, &res}) // an error means that the client has gone
+		// An error means that the client has gone.
+		_ = out.Object(failedSync{adminapi.ImportProgress{Pass: "report"}, &res})
 	}
 	if err != nil {
 		return out.End(err)

@@ -78,7 +78,8 @@ func (a *API) approveErasure(w http.ResponseWriter, r *http.Request, o chat.Orig
 		a.startErasure(r.Context(), w, out.Offset)
 		erasure.Offset = out.Offset
 		return answer.JSON(w, http.StatusOK,
-			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: copiesStay, Erasure: &erasure})
+			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: copiesStay,
+				Erasure: &erasure})
 	})
 }
 
@@ -101,8 +102,9 @@ func (a *API) isDeletionPaused() bool {
 func (a *API) startErasure(ctx context.Context, w http.ResponseWriter, upTo event.Offset) {
 	if err := a.executeOrder(ctx, upTo); err != nil {
 		a.Logger.Warn("the erasure of a person is not finished; the leader continues it", core.KeyErr, err)
-		w.Header().Add(adminapi.WarningHeader, "the erasure is recorded, but not finished. The pool continues it by itself; "+
-			"`parley pool jobs` shows the job person-erasure")
+		w.Header().Add(adminapi.WarningHeader,
+			"the erasure is recorded, but not finished. The pool continues it by itself; "+
+				"`parley pool jobs` shows the job person-erasure")
 	}
 	a.core.Confirmed(ctx, w, a.Pool.State().Offset())
 }

@@ -169,7 +169,8 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]view.Hit, error) {
 		}
 		view.SetMyGroups(st, &m, c.in.User)
 		r, _ := st.Room(h.Room)
-		all = append(all, view.Hit{Room: h.Room, Name: gate.RoomName(st, &r, c.ticket.User), Message: m, Offset: h.Offset,
+		all = append(all, view.Hit{Room: h.Room, Name: gate.RoomName(st, &r, c.ticket.User),
+			Message: m, Offset: h.Offset,
 			Excerpts: h.Excerpts})
 	}
 	return all, c.addRoots(all)

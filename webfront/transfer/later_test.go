@@ -285,7 +285,8 @@ func TestRecreatedRoomGetsANewID(t *testing.T) {
 func TestDenialThroughARemovedGroupIsRefused(t *testing.T) {
 	f := newFirm(t)
 	inner := &exportformat.Group{ID: groupID(1), Name: "Inner"}
-	outer := &exportformat.Group{ID: groupID(2), Name: "Outer", Members: []event.Principal{event.GroupPrincipal(inner.ID)}}
+	outer := &exportformat.Group{ID: groupID(2), Name: "Outer",
+		Members: []event.Principal{event.GroupPrincipal(inner.ID)}}
 	f.load(converted(t, inner))
 	f.do(&chat.RemoveGroup{ID: inner.ID})
 	for _, denied := range []event.GroupID{inner.ID, outer.ID} {

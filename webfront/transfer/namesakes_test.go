@@ -16,7 +16,8 @@ func workspace(n int, user, room string, privacy event.Privacy, messages int) []
 	category, id := event.CategoryID(groupID(n)), event.RoomID(groupID(100+n))
 	rows := []any{
 		&exportformat.User{User: address(user), Enabled: true},
-		&exportformat.Category{ID: category, Name: "Slack", Allowed: []event.Principal{address(user)}, ChatHistory: true},
+		&exportformat.Category{ID: category, Name: "Slack", Allowed: []event.Principal{address(user)},
+			ChatHistory: true},
 		&exportformat.Room{ID: id, Name: room, Category: category, Type: event.RoomNormal, Privacy: privacy,
 			Invitations: event.InvitationsInherit},
 	}

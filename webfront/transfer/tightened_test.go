@@ -302,7 +302,8 @@ func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
 	}
 
 	to := later(t)
-	notes, added := importLevels(to, exportformat.Users, exportformat.Categories, exportformat.RoomDirectory, exportformat.Content)
+	notes, added := importLevels(to, exportformat.Users, exportformat.Categories,
+		exportformat.RoomDirectory, exportformat.Content)
 	s := to.State()
 	if s.Rights(stage.ID, bob).Join || s.Role(stage.ID, bob) != 0 || !strings.Contains(notes, "* in Stage") ||
 		!strings.Contains(notes, string(bob)+" in Stage") {

@@ -126,6 +126,7 @@ func TestUpgradeWithALostMember(t *testing.T) {
 	awaitReady := p.startAll("n1", "n2")
 	p.awaitClosed("n1", "n3")
 	contains(t, p.fails("parley", "pool", "status"), "Start that version on n3")
+	contains(t, p.fails("parley", "pool", "upgrade", "status"), "Start that version on n3")
 	p.succeeds("parley", "pool", "remove", "n3", "--force")
 	awaitReady()
 	p.nodes = p.nodes[:2]

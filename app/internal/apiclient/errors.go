@@ -106,7 +106,7 @@ func explainUnknown(host string, p *adminapi.Problem) error {
 
 func (c *Client) classify(base string, err error) error {
 	if cert, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
-		return fmt.Errorf("%s: %w: %v; %s", base, ErrUntrusted, cert.Err, c.adviceOnCertificate(cert.Err))
+		return fmt.Errorf("%s: %w: %w; %s", base, ErrUntrusted, cert.Err, c.adviceOnCertificate(cert.Err))
 	}
 	if request, ok := errors.AsType[*url.Error](err); ok {
 		err = request.Err

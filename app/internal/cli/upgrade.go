@@ -140,12 +140,19 @@ func refuseOutdatedPool(ctx context.Context, c *apiclient.Client) error {
 	if !pool.Formed || event.Knows(format, event.PreviousFormat) {
 		return nil
 	}
+	nodes, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	isOlder := func(n adminapi.NodeStatus) bool { return !event.Knows(n.Version, event.PreviousFormat) }
+	cure := "First run `parley pool upgrade finish`"
+	if slices.ContainsFunc(nodes, isOlder) {
+		cure = "Make a backup with the old program, stop all nodes, and start them with the new version: " +
+			"see 'parley manual operate/upgrade-from-older-releases'"
+	}
 	return chat.Refuse(chat.CodeConflict,
-		"the pool has data of format %s, and a rolling upgrade to %s needs format %s. "+
-			"If all nodes run release %[3]s, first run `parley pool upgrade finish`. "+
-			"Otherwise stop all nodes, and start them with the new version: "+
-			"see 'parley manual operate/upgrade-from-older-releases'",
-		format, chat.NewestFormat(), event.PreviousFormat[1:])
+		"the pool has data of format %s, and a rolling upgrade to %s needs format %s. %s",
+		format, chat.NewestFormat(), event.PreviousFormat[1:], cmp.Or(adminapi.AwaitsUpgrade(nodes), cure))
 }
 
 // remindOfUpgrade says after a rolling restart that only the last step of an upgrade is left.

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -16,7 +17,11 @@ func tooOld(f Facts) (out findings) {
 				n.Version, chat.NewestFormat())
 		}
 	}
-	if len(out) == 0 && f.Pool.Formed && !event.Knows(f.Pool.Format, event.PreviousFormat) {
+	switch waits := adminapi.AwaitsUpgrade(f.Nodes); {
+	case len(out) > 0 || !f.Pool.Formed || event.Knows(f.Pool.Format, event.PreviousFormat):
+	case waits != "":
+		out.bad("upgrade", "", "%s", waits)
+	default:
 		out.bad("upgrade", "", "the pool has data of format %s, which is too old for a rolling upgrade. If all nodes "+
 			"run release %s, run `parley pool upgrade finish`. Otherwise "+cure,
 			f.Pool.Format, event.PreviousFormat[1:], chat.NewestFormat())

@@ -232,7 +232,8 @@ func TestCanariesAreErased(t *testing.T) {
 	c.left("the end")
 
 	// A case of the room can still be made: each missing text has its reason.
-	if _, err := c.n.prover.Case(t.Context(), adminapi.CaseQuery{Rooms: []string{"Kept"}, Format: "jsonl"}, func() error { return nil },
+	if _, err := c.n.prover.Case(t.Context(), adminapi.CaseQuery{Rooms: []string{"Kept"}, Format: "jsonl"},
+		func() error { return nil },
 		func(string, []byte) error { return nil }); err != nil {
 		t.Errorf("a case: %v", err)
 	}

@@ -38,6 +38,16 @@ func UpgradeObstacles(nodes []NodeStatus) []string {
 	return obstacles
 }
 
+// AwaitsUpgrade returns what a node of this release waits for in an outdated pool, or "" if there is no such node.
+func AwaitsUpgrade(nodes []NodeStatus) string {
+	for _, n := range nodes {
+		if why := n.WhyNotReady(); why != "" && n.Version != "" && event.Knows(n.Version, event.NewestFormat) {
+			return fmt.Sprintf("%s has the new version, and waits: %s", n.Node, why)
+		}
+	}
+	return ""
+}
+
 // Findings returns what `parley doctor` and the console say about the upgrade.
 func (u Upgrade) Findings() []Finding {
 	found := []Finding{{Check: "upgrade", OK: u.Finished, Text: u.Summary()}}

@@ -86,7 +86,8 @@ func (k *Keeper) Public() (*tls.Certificate, error) {
 	case k.state.due(k.settings, time.Now()) && a.Settings == k.settings && a.Error != "":
 		return k.shown, fmt.Errorf("the order at %s has failed, and is repeated at %s: %s", k.cfg.Directory, a.Next.UTC().Format(time.RFC3339), a.Error)
 	case k.state.Issued.Settings != k.settings:
-		return k.shown, fmt.Errorf("there is none for %s yet. The leader orders it once all nodes have the same tls.acme",
+		return k.shown, fmt.Errorf(
+			"there is none for %s yet. The leader orders it once all nodes have the same tls.acme",
 			strings.Join(k.cfg.Names, ", "))
 	case k.refused != nil:
 		return k.shown, k.refused

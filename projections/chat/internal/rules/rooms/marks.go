@@ -117,8 +117,8 @@ func (d Decider) mayFollow() error {
 	return nil
 }
 
-// MarkedBy returns the rooms whose marks of e.By an event may have changed. before and after are the states around the run of events
-// that has it.
+// MarkedBy returns the rooms whose marks of e.By an event may have changed. before and after are the states around
+// the run of events that has it.
 func MarkedBy(e *event.Envelope, before, after *state.State) (rooms []event.RoomID) {
 	var category string
 	var instance uint64
