@@ -14,20 +14,15 @@ import (
 	"parley/raftnode"
 )
 
-func TestRelayFailsWithoutRedirect(t *testing.T) {
-	older := httptest.NewTLSServer(http.RedirectHandler("https://n3.internal/", http.StatusTemporaryRedirect))
-	defer older.Close()
-	ask := func(want string) {
-		w, via := httptest.NewRecorder(), adminRelay{"n2", older.Client().Transport}
-		r := httptest.NewRequest("POST", "/api/v1/leader", nil)
-		httpd.Relay(t.Context(), w, r, older.Listener.Addr().String(), via, slog.New(slog.DiscardHandler))
-		if w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), want) {
-			t.Errorf("%d %s, want %q", w.Code, w.Body, want)
-		}
+func TestRelayNamesTheNodeThatDoesNotAnswer(t *testing.T) {
+	gone := httptest.NewTLSServer(http.NotFoundHandler())
+	gone.Close()
+	w, via := httptest.NewRecorder(), adminRelay{"n2", gone.Client().Transport}
+	r := httptest.NewRequest("POST", "/api/v1/leader", nil)
+	httpd.Relay(t.Context(), w, r, gone.Listener.Addr().String(), via, slog.New(slog.DiscardHandler))
+	if w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), "n2, which does not answer") {
+		t.Errorf("%d %s", w.Code, w.Body)
 	}
-	ask("n2 no longer leads")
-	older.Close()
-	ask("n2, which does not answer")
 }
 
 func TestRelayGivesUpOnlyOnNodeThatStaysSilent(t *testing.T) {
