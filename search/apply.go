@@ -59,19 +59,21 @@ func (i *index) apply(run []event.Envelope) (err error) {
 		return err
 	}
 	batch := i.b.NewBatch()
-	changed := false
+	changed, fileText := false, 0
 	for k, e := range run {
 		if err := projections.Known(e); err != nil {
 			return &projections.FoldError{Offset: e.Offset, Kind: e.Kind(), Err: err}
 		}
-		if i.kind.removed != nil && removes(e.Event) {
-			if changed { // the index does not find documents that are only in a batch
-				before := run[k-1]
-				if err := i.write(batch, projections.Checkpoint{Offset: before.Offset, Chain: before.Chain, Version: i.kind.version}); err != nil {
-					return err
-				}
-				batch, changed = i.b.NewBatch(), false
+		isRemoval := i.kind.removed != nil && removes(e.Event) // it does not find documents that are only in a batch
+		if changed && (isRemoval || fileText > batchFileText) {
+			before := run[k-1]
+			cp := projections.Checkpoint{Offset: before.Offset, Chain: before.Chain, Version: i.kind.version}
+			if err := i.write(batch, cp); err != nil {
+				return err
 			}
+			batch, changed, fileText = i.b.NewBatch(), false, 0
+		}
+		if isRemoval {
 			gone, err := i.remove(batch, e)
 			if err != nil {
 				return err
@@ -82,6 +84,9 @@ func (i *index) apply(run []event.Envelope) (err error) {
 		c, err := i.kind.fold(batch, e)
 		if err != nil {
 			return &projections.FoldError{Offset: e.Offset, Kind: e.Kind(), Err: err}
+		}
+		if read, isFile := e.Event.(*event.FileRead); isFile && c {
+			fileText += len(read.Text)
 		}
 		changed = changed || c
 	}

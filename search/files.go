@@ -20,11 +20,13 @@ import (
 
 // The index of files has a document with the terms of each file's text, under the id of the file. It is apart from the
 // index of messages, so that long texts slow down neither the indexing of messages nor the searches that ignore files.
-// It has no texts: what its terms leave open, the caller decides by the text in the log. A batch has few
-// texts, because the log ends a run after some megabytes of them.
+// It has no texts: what its terms leave open, the caller decides by the text in the log.
 const (
 	filesName    = "files"
 	filesVersion = 1
+
+	// batchFileText ends a batch after so many bytes of text. Bleve needs up to 300 times as much memory for them.
+	batchFileText = 256 << 10
 )
 
 func filesKind() kind {
