@@ -107,8 +107,11 @@ func TestUpgradeOfOutdatedClusters(t *testing.T) {
 			for _, node := range p.nodes {
 				p.stop(node)
 			}
-			if foreseen := p.previewRecovery("n1"); strings.Contains(foreseen, raisesFormat) != (name < "0.5") {
-				t.Errorf("a recovery needs format 0.5, and says:\n%s", foreseen)
+			if name != "0.1" { // its data directories do not name their nodes yet
+				foreseen := p.previewRecovery("n1")
+				if strings.Contains(foreseen, raisesFormat) != (name < "0.5") {
+					t.Errorf("a recovery needs format 0.5, and says:\n%s", foreseen)
+				}
 			}
 			p.startAll(p.nodes...)()
 			p.finishAndCheck()
