@@ -187,7 +187,7 @@ install_release() {
   commands=$(block sh Install | grep -v '^helm')
   PATH=$dist/$1:$PATH eval "$commands"
   sed "s|image: .*|image: localhost/parley:$1|; s|topologyKey: .*|topologyKey: none|
-    s|requests: {cpu: .*|requests: {cpu: 100m, memory: 256Mi}|" "$dist/$1/kubernetes.yaml" | kubectl apply -f -
+    s|{[^{]*cpu[^}]*}|{cpu: 100m, memory: 256Mi}|" "$dist/$1/kubernetes.yaml" | kubectl apply -f -
   publish parley
   PATH=$dist/$1:$PATH eventually all_ready
   PATH=$dist/$1:$PATH follow Install 2
