@@ -25,8 +25,14 @@ type followedThread struct {
 }
 
 // unreadReplies lists what the web client draws as unread in a thread: from an id on, the replies of others that the
-// room does not show. It reports false if the messages cannot tell, because a first version has expired.
+// room does not show. It reports false if the messages cannot tell, because a first version has expired, or
+// the thread's first message was removed: then the room shows all replies, and those that it did not show stay unread.
 func (w *world) unreadReplies(p *person, thread followedThread, messages []shownMessage) (ids []uint64, known bool) {
+	isRoot := func(shown shownMessage) bool { return shown.firstID() == thread.Root }
+	if len(messages) > 0 && !slices.ContainsFunc(messages, isRoot) {
+		w.result.counts["skipped: threads whose first message was removed"]++
+		return nil, false
+	}
 	for _, shown := range messages {
 		if thread.From == 0 || shown.Thread != thread.Root || shown.firstID() < thread.From || !shown.isShown() {
 			continue

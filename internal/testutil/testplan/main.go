@@ -54,7 +54,7 @@ func run(args []string) error {
 // plan returns the lines that the command prints.
 func (t *tree) plan(kind, argument string) ([]string, error) {
 	if kind == "changed" {
-		earlier, err := load(os.DirFS(argument))
+		earlier, err := parse(os.DirFS(argument)) // it may have directives of its time
 		if err != nil {
 			return nil, err
 		}

@@ -95,6 +95,9 @@ func TestWrongDirectivesAreRefused(t *testing.T) {
 		if _, err := load(files); err == nil || !strings.Contains(err.Error(), "a/a_test.go") {
 			t.Errorf("%s: %v, want an error that names the file", directive, err)
 		}
+		if _, err := parse(files); err != nil {
+			t.Errorf("%s in an earlier commit: %v", directive, err)
+		}
 	}
 }
 

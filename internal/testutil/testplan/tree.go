@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -38,6 +39,7 @@ type pkg struct {
 	// Package suite describes the directives that set these.
 	slow, noRace, core bool
 	raceCost, longCost float64
+	unknownDirective   error
 }
 
 // test is a function that go test runs.
@@ -52,8 +54,20 @@ type test struct {
 // whatever its type.
 type symbol struct{ dir, name string }
 
-// load parses all Go files, whatever their build constraints.
+// load is parse for the present source, in which an unknown directive is a mistake.
 func load(root fs.FS) (*tree, error) {
+	t, err := parse(root)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range t.packages {
+		err = errors.Join(err, p.unknownDirective)
+	}
+	return t, err
+}
+
+// parse parses all Go files, whatever their build constraints.
+func parse(root fs.FS) (*tree, error) {
 	t := &tree{packages: map[string]*pkg{}, usedBy: map[symbol][]symbol{}}
 	sources := map[string][]*ast.File{}
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -78,7 +92,8 @@ func load(root fs.FS) (*tree, error) {
 			t.packages[dir] = &pkg{dir: dir}
 		}
 		if strings.HasSuffix(name, "_test.go") {
-			return t.packages[dir].addTestFile(path.Base(name), file)
+			t.packages[dir].addTestFile(path.Base(name), file)
+			return nil
 		}
 		sources[dir] = append(sources[dir], file)
 		return nil
@@ -107,7 +122,7 @@ func isOutside(root fs.FS, dir string) bool {
 	return err == nil
 }
 
-func (p *pkg) addTestFile(fileName string, file *ast.File) error {
+func (p *pkg) addTestFile(fileName string, file *ast.File) {
 	p.testFiles = append(p.testFiles, file)
 	var comments []*ast.Comment
 	for _, group := range file.Comments {
@@ -130,10 +145,10 @@ func (p *pkg) addTestFile(fileName string, file *ast.File) error {
 	for _, comment := range comments {
 		directive, isDirective := strings.CutPrefix(comment.Text, "//suite:")
 		if isDirective && !p.apply(directive) {
-			return fmt.Errorf("%s/%s: package suite describes no directive %s", p.dir, fileName, comment.Text)
+			p.unknownDirective = fmt.Errorf("%s/%s: package suite describes no directive %s",
+				p.dir, fileName, comment.Text)
 		}
 	}
-	return nil
 }
 
 // coreDirectiveOf returns the directive //suite:core in the comment of a function, or nil.
