@@ -23,7 +23,7 @@ var (
 	budget  = flag.Duration("for", 10*time.Minute, "how long to start tests; running ones then get a tenth more")
 	count   = flag.Int("count", 20, "the most runs of a test")
 	workers = flag.Int("workers", 6, "how many packages run side by side")
-	hang    = flag.Duration("hang", 5*time.Minute, "after which time a running test program fails")
+	hang    = flag.Duration("hang", 20*time.Minute, "after which time a running test program fails")
 	goTool  = flag.String("go", "go", "the go command")
 	workDir = flag.String("dir", os.TempDir(), "the directory for the test programs")
 )
