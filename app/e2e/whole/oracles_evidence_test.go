@@ -130,7 +130,8 @@ func verifyProofs(w *world, complain complaint) {
 // erasedWords returns the texts that were removed, or that the audit log does not have any more, for diskscan.Find.
 func (w *world) erasedWords() map[string]string {
 	stored := w.storedMessages()
-	mayWait := w.mayBeDelayed || len(w.holds) > 0
+	deletion := pooltest.Decode[struct{ Pauses []any }](w.t, w.admin().Must("GET /deletion"))
+	mayWait := w.mayBeDelayed || len(w.holds) > 0 || len(deletion.Pauses) > 0
 	if mayWait && slices.ContainsFunc(stored.sorted(), func(text *word) bool { return text.owed }) {
 		w.result.counts["skipped: erasures of people that may be waiting"]++
 	}
