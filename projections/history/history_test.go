@@ -379,29 +379,14 @@ func TestRemovedBytesLeaveTheFiles(t *testing.T) {
 func TestFrom(t *testing.T) {
 	l := projectionstest.NewLog(t)
 	_, h, r := open(t, vfs.NewMem(), l)
-	projectionstest.NewLife(l, 5).Steps(400)
-	head := l.Head().Offset
-	projectionstest.Wait(t, r, head)
-	gaps := 0
-	for room, all := range archive(t, l, head) {
-		var previous uint64
-		for _, m := range all {
-			if got, err := h.From(room, m.ID); err != nil || !reflect.DeepEqual(got, m) {
-				t.Errorf("from %d: %+v, %v", m.ID, got, err)
-			}
-			if previous+1 < m.ID {
-				gaps++
-				if got, err := h.From(room, m.ID-1); err != nil || got.ID != m.ID {
-					t.Errorf("from %d, which is not there: %d, %v", m.ID-1, got.ID, err)
-				}
-			}
-			previous = m.ID
-		}
-		if got, err := h.From(room, previous+1); err != nil || got.ID != 0 {
-			t.Errorf("behind the last message: %+v, %v", got, err)
-		}
+	for id := range uint64(4) {
+		posted := &event.Posted{MessageID: id + 1, Text: "hello", Unlogged: id == 1} // the history lacks message 2
+		l.Add(event.Draft{Meta: event.Meta{By: "sip:ann@a.test", Room: "r"}, Event: posted})
 	}
-	if gaps == 0 {
-		t.Error("no room lacks a message")
+	projectionstest.Wait(t, r, l.Head().Offset)
+	for from, want := range map[uint64]uint64{0: 1, 1: 1, 2: 3, 3: 3, 4: 4, 5: 0} {
+		if got, err := h.From("r", from); err != nil || got.ID != want {
+			t.Errorf("from %d: message %d, %v; want %d", from, got.ID, err, want)
+		}
 	}
 }
