@@ -224,8 +224,7 @@ func checkHealth(w *world, complain complaint) {
 			return !slices.ContainsFunc(jobs, lacksFiles)
 		})
 		for _, j := range pooltest.Decode[[]job](w.t, admin.Do("GET /jobs")) {
-			// The job for mails has a success only with the next mail, also after the pause of a restore.
-			hasFailedLast := j.State == "waiting" && j.LastFailure.After(j.LastSuccess) && j.Job != "mail"
+			hasFailedLast := j.State == "waiting" && j.LastFailure.After(j.LastSuccess)
 			if j.State == "failing" || hasFailedLast {
 				complain("a job fails: "+j.Job, "on %s: %+v", node.ID, j)
 			}

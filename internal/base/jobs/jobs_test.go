@@ -206,6 +206,29 @@ func TestLastingProblemIsOneFailure(t *testing.T) {
 	})
 }
 
+func TestEndedObjectionLeavesNoError(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var resumed atomic.Bool
+		objection := func() error {
+			if resumed.Load() {
+				return nil
+			}
+			return errRefused
+		}
+		r := new(Runner)
+		r.Start(t.Context(), Job{Name: "mail", Every: time.Second, Objection: objection,
+			Run: func(context.Context) error { return ErrNotDue }})
+		pass(time.Minute)
+		if s := wantState(t, r, Failing); !errors.Is(s.LastError, errRefused) {
+			t.Errorf("during the objection, the status is %+v", s)
+		}
+		resumed.Store(true)
+		if s := wantState(t, r, Waiting); s.LastError != nil || !s.LastFailure.IsZero() {
+			t.Errorf("after the objection, the status is %+v", s)
+		}
+	})
+}
+
 func TestPanicIsAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		recorder := panics.NewRecorder(slog.New(slog.DiscardHandler))

@@ -78,6 +78,7 @@ func label(name, subject string) string {
 func (w *worker) status(now time.Time) Status {
 	problem, paused := w.problem(), w.isPaused()
 	remarked, remark := w.remark()
+	objection := w.objection()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	state, limit := w.state, cmp.Or(w.job.HangsAfter, DefaultHangsAfter)
@@ -95,10 +96,20 @@ func (w *worker) status(now time.Time) Status {
 	}
 	status := Status{Job: w.job, Subject: w.subject, State: state,
 		LastSuccess: w.lastSuccess, LastFailure: w.lastFailure, LastError: w.lastError, Failures: w.failures}
-	if remark != nil && state != Failing && remarked.After(w.lastFailure) {
+	switch {
+	case objection != nil && (state == Running || state == Waiting || state == Failing):
+		status.State, status.LastFailure, status.LastError = Failing, now, objection
+	case remark != nil && state != Failing && remarked.After(w.lastFailure):
 		status.LastFailure, status.LastError = remarked, remark
 	}
 	return status
+}
+
+func (w *worker) objection() error {
+	if w.job.Objection == nil {
+		return nil
+	}
+	return w.contain(w.job.Objection)
 }
 
 func (w *worker) remark() (time.Time, error) {

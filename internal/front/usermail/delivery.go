@@ -124,9 +124,6 @@ func (s *Sender) lastRefusal() (time.Time, error) {
 
 // problem returns the worst of the present failures. One dead or full mailbox is none.
 func (s *Sender) problem() error {
-	if objection := s.Check(); objection != nil {
-		return objection
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.serverFailure.isRecent() {

@@ -107,7 +107,7 @@ func (s *Sender) Keys() map[string]bool {
 // Job returns the job that sends the queued mails, one after the other.
 func (s *Sender) Job() jobs.Job {
 	return jobs.Job{Name: "mail", Does: "sends mail to users", Every: time.Second, Outside: true,
-		Run: s.sendDue, Problem: s.problem, Remark: s.lastRefusal}
+		Run: s.sendDue, Problem: s.problem, Objection: s.Objection, Remark: s.lastRefusal}
 }
 
 func (s *Sender) sendDue(ctx context.Context) error {

@@ -300,8 +300,8 @@ func TestObjectionStopsAllMail(t *testing.T) {
 	r.sender.Objection = func() error { return objection }
 	r.enqueue(objection, r.mailTo("bob"))
 	err := errors.Join(r.sender.sendDue(t.Context()), r.sender.SendInvitation(t.Context(), mailbox("carl"), "link"))
-	if !errors.Is(err, objection) || r.tried > 0 || !errors.Is(r.sender.problem(), objection) {
-		t.Errorf("%d attempts, the error %v and the problem %v", r.tried, err, r.sender.problem())
+	if !errors.Is(err, objection) || r.tried > 0 || !errors.Is(r.sender.Job().Objection(), objection) {
+		t.Errorf("%d attempts, the error %v and the objection %v", r.tried, err, r.sender.Job().Objection())
 	}
 }
 
