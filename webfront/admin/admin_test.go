@@ -53,7 +53,8 @@ func newFixture(t *testing.T, change ...func(*core.Options)) *fixture {
 func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*core.Options)) *fixture {
 	t.Helper()
 	prover := new(fakeProver)
-	o := core.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: p.Now, NewID: p.NewID, Timeline: p.Timeline, History: p.History, Traces: p.Traces, Index: p.Index,
+	o := core.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler),
+		Now: p.Now, NewID: p.NewID, Timeline: p.Timeline, History: p.History, Traces: p.Traces, Index: p.Index,
 		DigestMD5: true, Credentials: []core.Credential{{Name: "boss", SHA256: hashOf(token)}}}
 	o.Reviews = p.ReviewQueue
 	for _, c := range change {
@@ -237,7 +238,8 @@ func TestRooms(t *testing.T) {
 	f.refused(413, chat.CodeTooLarge, "POST", "/rooms", `{"name":"X","category":"General","description":"`+strings.Repeat("x", 2<<20)+`"}`)
 	f.refused(409, chat.CodeConflict, "DELETE", "/categories/General", "")
 
-	if rm := want[adminapi.Removed](f, 200, "DELETE", "/rooms/Ops", ""); rm.Removed != "Ops" || f.at(rm.Offset).Kind() != event.KindRoomRemoved {
+	rm := want[adminapi.Removed](f, 200, "DELETE", "/rooms/Ops", "")
+	if rm.Removed != "Ops" || f.at(rm.Offset).Kind() != event.KindRoomRemoved {
 		t.Errorf("removed: %+v", rm)
 	}
 	f.refused(404, chat.CodeNotFound, "DELETE", "/rooms/Ops", "")
@@ -404,7 +406,8 @@ func TestIdempotency(t *testing.T) {
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"P"}`, adminapi.KeyHeader, "same")
 	f.refused(409, chat.CodeConflict, "POST", "/categories", `{"name":"Q"}`, adminapi.KeyHeader, "same")
 	f.refused(409, chat.CodeConflict, "DELETE", "/categories/P", "", adminapi.KeyHeader, "same")
-	f.refused(400, chat.CodeInvalid, "POST", "/categories", `{"name":"R"}`, adminapi.KeyHeader, strings.Repeat("k", 256))
+	f.refused(400, chat.CodeInvalid, "POST", "/categories", `{"name":"R"}`,
+		adminapi.KeyHeader, strings.Repeat("k", 256))
 }
 
 // If somebody else changes the room between reading and writing, both changes take effect.

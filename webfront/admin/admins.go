@@ -22,8 +22,10 @@ import (
 
 func (a *API) adminRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []adminapi.Admin{}, Handle: a.listAdmins},
-		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: adminapi.Admin{}, Handle: a.getAdmin},
+		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles",
+			Out: []adminapi.Admin{}, Handle: a.listAdmins},
+		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator",
+			Out: adminapi.Admin{}, Handle: a.getAdmin},
 		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: adminapi.AdminChange{},
 			Out:    adminapi.Admin{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
@@ -224,7 +226,8 @@ func (a *API) tokens() *objects.Resource[registry.Token, adminapi.Token, adminap
 		Name:     func(t registry.Token) string { return string(t.ID) },
 		Revision: func(t registry.Token) event.Offset { return t.Revision },
 		Show: func(v objects.View, t registry.Token) adminapi.Token {
-			out := adminapi.Token{Token: t.ID, Admin: t.Admin, Roles: names(v.State.AdminRoles(t.Admin)), Description: t.Description, IssuedAt: t.Issued.String(),
+			out := adminapi.Token{Token: t.ID, Admin: t.Admin, Roles: names(v.State.AdminRoles(t.Admin)),
+				Description: t.Description, IssuedAt: t.Issued.String(),
 				IssuedBy: t.By, Revision: t.Revision, Expired: t.Expires != 0 && a.Now() >= t.Expires}
 			out.Parent = t.Parent
 			if t.Expires != 0 {

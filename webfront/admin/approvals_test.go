@@ -46,8 +46,10 @@ func TestApprovedRemoval(t *testing.T) {
 	id := p.say("alice", "card 4000123412341234")
 	p.say("bob", "thanks")
 	const path, body = "/rooms/Desk" + rm, `{"filter":"4000123412341234","replace_message":"gone"}`
-	if w := want[adminapi.WhatIf](p.fixture, 200, "POST", path+"?what_if=true", body); !slices.Equal(w.NeedsApproval, []string{`erase 1 message of room "Desk" (id 1), and put a text in their place`}) {
-		t.Errorf("what if: %q", w.NeedsApproval)
+	trial := want[adminapi.WhatIf](p.fixture, 200, "POST", path+"?what_if=true", body)
+	if !slices.Equal(trial.NeedsApproval,
+		[]string{`erase 1 message of room "Desk" (id 1), and put a text in their place`}) {
+		t.Errorf("what if: %q", trial.NeedsApproval)
 	}
 	tried := p.head()
 	p.refused(400, chat.CodeInvalid, "POST", path, body)
@@ -65,7 +67,8 @@ func TestApprovedRemoval(t *testing.T) {
 	if f := p.refused(409, chat.CodeConflict, "POST", approval(a), "{}", second...); f.Rule != chat.RuleHold {
 		t.Errorf("under a hold: %+v", f)
 	}
-	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(p.asks("DELETE", "/holds/all?reason=settled", "")), "{}", second...)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(p.asks("DELETE", "/holds/all?reason=settled", "")),
+		"{}", second...)
 	release := p.head() - 4
 	p.refused(403, chat.CodeForbidden, "POST", approval(a), "{}")
 	retried := append(second, adminapi.KeyHeader, "once")
@@ -108,7 +111,8 @@ func TestApprovedWallAndLink(t *testing.T) {
 	second := as(f.issue("carol@contoso.test", "administrator"))
 	want[any](f, 201, "POST", "/walls", `{"name":"Great","between":"alice","and":"bob"}`)
 	want[adminapi.ApprovalRule](f, 200, "POST", "/approval-rule", "{}")
-	want[adminapi.ApprovalEnded](f, 200, "POST", approval(f.asks("DELETE", "/walls/Great?reason=merged", "")), "{}", second...)
+	want[adminapi.ApprovalEnded](f, 200, "POST",
+		approval(f.asks("DELETE", "/walls/Great?reason=merged", "")), "{}", second...)
 	f.refused(404, chat.CodeNotFound, "GET", "/walls/Great", "")
 
 	p := want[adminapi.Problem](f, 409, "POST", "/users/carol/password-link?reason=forgotten", "{}")

@@ -28,7 +28,8 @@ func TestChangesAreConfirmed(t *testing.T) {
 			return adminapi.NodeStatus{Node: m.ID, Applied: at}, nil
 		}
 	})
-	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"}, adminapi.Member{ID: "n3", State: adminapi.StateStandby, HTTPS: "x:3"})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"},
+		adminapi.Member{ID: "n3", State: adminapi.StateStandby, HTTPS: "x:3"})
 	done := make(chan string, 1)
 	go func() {
 		w := f.do("POST", "/categories", `{"name":"A"}`)
@@ -74,8 +75,11 @@ func TestUnconfirmedChanges(t *testing.T) {
 		}
 	})
 	admin.SetConfirm(f.api, 10*time.Millisecond)
-	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"}, adminapi.Member{ID: "n3", State: adminapi.StateVoter, HTTPS: "x:3"},
-		adminapi.Member{ID: "n4", State: adminapi.StateDown, HTTPS: "x:4"}, adminapi.Member{ID: "n5", State: adminapi.StateVoter, HTTPS: "x:5"}, adminapi.Member{ID: "n6", State: adminapi.StateStandby})
+	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"},
+		adminapi.Member{ID: "n3", State: adminapi.StateVoter, HTTPS: "x:3"},
+		adminapi.Member{ID: "n4", State: adminapi.StateDown, HTTPS: "x:4"},
+		adminapi.Member{ID: "n5", State: adminapi.StateVoter, HTTPS: "x:5"},
+		adminapi.Member{ID: "n6", State: adminapi.StateStandby})
 	w := f.do("POST", "/categories", `{"name":"A"}`)
 	h := w.Header().Get(adminapi.UnconfirmedHeader)
 	if w.Code != 201 {

@@ -159,7 +159,8 @@ func TestPreviewsAndReasonsAreTheRules(t *testing.T) {
 				losses++
 			}
 			all := want[[]adminapi.Condition](f, 200, "GET", "/rooms/"+pair[1]+"/why?user="+pair[0], "")
-			if met := !slices.ContainsFunc(all[:len(all)-1], func(c adminapi.Condition) bool { return !c.OK }); met != now || all[len(all)-1].OK != now {
+			met := !slices.ContainsFunc(all[:len(all)-1], func(c adminapi.Condition) bool { return !c.OK })
+			if met != now || all[len(all)-1].OK != now {
 				t.Fatalf("after %v: %v enters: %t, but %+v", c, pair, now, all)
 			}
 		}
@@ -195,8 +196,10 @@ func TestUpkeep(t *testing.T) {
 	schedule := chat.Origin{By: event.NodePrincipal("n1"), Trusted: true}
 	f.pool.Must(t, schedule, &chat.RecordRead{What: "backup.run", Filter: "/backup"})
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"drill-0a1b2c-category"}`)
-	if got := want[adminapi.Upkeep](f, 200, "GET", "/upkeep", ""); got != (adminapi.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(), DrillBy: "admin:boss"}) {
-		t.Errorf("%+v", got)
+	upkeep := want[adminapi.Upkeep](f, 200, "GET", "/upkeep", "")
+	if upkeep != (adminapi.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(),
+		DrillBy: "admin:boss"}) {
+		t.Errorf("%+v", upkeep)
 	}
 }
 

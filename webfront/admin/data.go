@@ -124,7 +124,8 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	}
 	o.Screening = chat.ScreenNothing
 	out := answer.NewStream(w)
-	target := importer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
+	target := importer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History,
+		Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
 		Overwrite: r.URL.Query().Get("overwrite") == "true",
 		Hidden:    a.hidden(a.Pool.State()),
 		Log:       a.Log, Index: a.Index, RecreateRemoved: r.URL.Query().Get("recreate_removed") == "true",
@@ -213,7 +214,9 @@ func (a *API) spool(body io.Reader) (*os.File, []byte, error) {
 const maxImport = 256 << 20
 
 func (a *API) directoryRoutes() []core.Route {
-	return []core.Route{{Method: "POST", Path: "/directory/import", Right: roles.UserChange, Imports: true, In: adminapi.ImportDirectory{}, Out: adminapi.DirectoryImported{}, Lines: true, Params: []core.Param{core.WhatIf}, MaxBody: maxImport,
+	return []core.Route{{Method: "POST", Path: "/directory/import", Right: roles.UserChange, Imports: true,
+		In: adminapi.ImportDirectory{}, Out: adminapi.DirectoryImported{}, Lines: true,
+		Params: []core.Param{core.WhatIf}, MaxBody: maxImport,
 		Summary: "Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows", Handle: a.importDirectory}}
 }
 
@@ -279,7 +282,9 @@ func (a *API) importDirectory(w http.ResponseWriter, r *http.Request) error {
 }
 
 // importRows checks all rows on a copy of the state, then commits them.
-func (a *API) importRows(r *http.Request, o chat.Origin, in []adminapi.ImportRow, progress func(pass string, rows int)) (adminapi.DirectoryImported, error) {
+func (a *API) importRows(
+	r *http.Request, o chat.Origin, in []adminapi.ImportRow, progress func(pass string, rows int),
+) (adminapi.DirectoryImported, error) {
 	out := adminapi.DirectoryImported{Rows: len(in), WhatIf: core.AsksWhatIf(r)}
 	s := a.Pool.State()
 	rows := make([]chat.ImportRow, 0, len(in))

@@ -47,11 +47,13 @@ func TestDataImport(t *testing.T) {
 	// This removes an account, so importing again would restore it.
 	want[adminapi.Removed](f, 200, "DELETE", "/users/alice", "")
 	head := f.head()
-	if again := want[exportformat.Result](f, 200, "POST", "/data/import", users, adminapi.KeyHeader, "k"); f.head() != head {
+	again := want[exportformat.Result](f, 200, "POST", "/data/import", users, adminapi.KeyHeader, "k")
+	if f.head() != head {
 		t.Errorf("the same import took effect twice: %+v", again)
 	}
 	f.refused(409, chat.CodeConflict, "POST", "/data/import", all, adminapi.KeyHeader, "k")
-	if rest := want[exportformat.Result](f, 200, "POST", "/data/import", all, adminapi.KeyHeader, "l"); rest.Events == 0 || f.head() == head {
+	rest := want[exportformat.Result](f, 200, "POST", "/data/import", all, adminapi.KeyHeader, "l")
+	if rest.Events == 0 || f.head() == head {
 		t.Errorf("another archive was swallowed: %+v", rest)
 	}
 	r := want[objects.Room](f, 200, "GET", "/rooms/Lobby", "")
@@ -192,7 +194,8 @@ func TestRemovalWithoutLeader(t *testing.T) {
 		t.Errorf("%s", w.Body)
 	}
 	refusal.Code = chat.CodeUnavailable
-	if out := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"remove":true}`); out.Messages != 1 || failures != 3 {
+	out := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"remove":true}`)
+	if out.Messages != 1 || failures != 3 {
 		t.Errorf("%+v after %d failures", out, failures)
 	}
 }
@@ -206,7 +209,8 @@ func TestImportsAreConfirmed(t *testing.T) {
 	})
 	f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", State: adminapi.StateVoter, HTTPS: "x:2"})
 	f.town()
-	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":2,"kind":"user","address":"dave"}]}`)
+	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import",
+		`{"rows":[{"line":2,"kind":"user","address":"dave"}]}`)
 	if !strings.Contains(d.Unconfirmed, "n2 (still at event") {
 		t.Errorf("%+v", d)
 	}
@@ -234,7 +238,9 @@ func TestAllBadRows(t *testing.T) {
 	if fmt.Sprint(lines) != "[3 4 9]" || !strings.Contains(p.Detail, "3 of 4 rows are bad, nothing was changed; line 3") {
 		t.Errorf("%+v", p)
 	}
-	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", `{"rows":[{"line":9,"kind":"group","name":"g","members":["nobody@contoso.test","bob@contoso.test"],"lenient":true}]}`)
+	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import",
+		`{"rows":[{"line":9,"kind":"group","name":"g",`+
+			`"members":["nobody@contoso.test","bob@contoso.test"],"lenient":true}]}`)
 	if g := want[objects.Group](f, 200, "GET", "/groups/g", ""); d.Changed == 0 || len(g.Members) != 1 {
 		t.Errorf("%+v %+v", d, g)
 	}

@@ -85,7 +85,8 @@ func TestDeskFindsEverything(t *testing.T) {
 		say(hall, chat.Post{Text: "good morning " + round, RTF: `{\rtf1 buy tulips}`})
 		say(hall, chat.Post{Text: "tulip twice " + round, RTF: `{\rtf1 another tulip}`})
 		say(hall, chat.Post{Text: "see here " + round, Links: []event.Link{{Kind: event.LinkURL, Name: "here", URI: "https://contoso.test/tulip"}}})
-		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"tulip by boss %s"}`, hall.say("bob", "rose"), round))
+		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove",
+			fmt.Sprintf(`{"id":%d,"replace_message":"tulip by boss %s"}`, hall.say("bob", "rose"), round))
 		all, ids = append(all, "tulip by boss "+round), append(ids, hall.say("bob", "tulip to be removed"))
 		hall.imports(hall.say("bob", "nothing")+1, time.Duration(len(ids))*time.Hour, "tulip imported "+round)
 		all = slices.Insert(all, 0, "tulip imported "+round)
@@ -94,7 +95,8 @@ func TestDeskFindsEverything(t *testing.T) {
 	freeze()
 	fill("after")
 	for _, id := range ids { // the index does not learn of it
-		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+		want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove",
+			fmt.Sprintf(`{"id":%d,"remove":true}`, id))
 	}
 	text := func(h desk.SearchHit) string { return h.Text }
 	for name, f := range map[string]*fixture{"with an index that is behind": f, "without one": fixtureOf(t, f.pool)} {
@@ -149,8 +151,10 @@ func TestDeskConversation(t *testing.T) {
 	last := hall.say("bob", "off the record")
 	want[objects.Category](f, 200, "PATCH", "/categories/Of%20Hall", `{"chat_history":true}`)
 	hall.imports(last+1, time.Hour, "of old")
-	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", fmt.Sprintf(`{"id":%d,"remove":true}`, secret))
-	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", fmt.Sprintf(`{"id":%d,"replace_message":"(rude)"}`, rude))
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN",
+		fmt.Sprintf(`{"id":%d,"remove":true}`, secret))
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove",
+		fmt.Sprintf(`{"id":%d,"replace_message":"(rude)"}`, rude))
 	f.pool.Indexed(t)
 	told := func(m desk.Said) string {
 		out := strings.ReplaceAll(joined(append(m.Earlier, m.MessageVersion), func(v desk.MessageVersion) string { return v.Text }), "; ", ">")
@@ -300,7 +304,8 @@ func TestDeskReaders(t *testing.T) {
 	f.pool.Must(t, late, &chat.ReadHistory{Room: hall.id, From: id, UpTo: id, Last: 1}) // users no longer get that version
 	f.pool.Indexed(t)
 	told := toldReader
-	for name, f := range map[string]*fixture{"with the index": f, "without it": fixtureOf(t, f.pool, func(o *core.Options) { o.Index = nil })} {
+	unindexed := fixtureOf(t, f.pool, func(o *core.Options) { o.Index = nil })
+	for name, f := range map[string]*fixture{"with the index": f, "without it": unindexed} {
 		f.same("of the message, "+name, joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), ""), told),
 			"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 1[1][dumped]?; admin:boss administrator 1[1][]?")
 	}
@@ -379,7 +384,9 @@ func TestDeskMoment(t *testing.T) {
 // A delivery that cannot be written again is refused in an officer's words, and nothing of the zip file is sent.
 func TestDeskReplayRefused(t *testing.T) {
 	f := newFixture(t, func(o *core.Options) {
-		o.FeedOps.Replay = func(context.Context, string, event.Offset, event.Offset, func(adminapi.ReplayedCut) error) error {
+		o.FeedOps.Replay = func(
+			context.Context, string, event.Offset, event.Offset, func(adminapi.ReplayedCut) error,
+		) error {
 			return chat.Refuse(chat.CodeConflict, "other bytes")
 		}
 	})
@@ -406,7 +413,8 @@ func TestDeskActivity(t *testing.T) {
 	want[objects.Category](f, 200, "PATCH", "/categories/General?reason=new+rules", `{"retention_days":30}`)
 	want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter=tulip&purpose=inquiry+7", "")
 	for range 2 { // a repetition gets the same answer
-		f.same("the removed room", want[adminapi.Removed](f, 200, "DELETE", "/rooms/Hall?reason=closed", "", adminapi.KeyHeader, "once").Removed, "Hall")
+		removal := want[adminapi.Removed](f, 200, "DELETE", "/rooms/Hall?reason=closed", "", adminapi.KeyHeader, "once")
+		f.same("the removed room", removal.Removed, "Hall")
 	}
 	f.pool.Indexed(t)
 	told := func(d desk.Deed) string { return fmt.Sprintf("%s: %s (%s) %s", d.Name, d.What, d.RoomName, d.Why) }

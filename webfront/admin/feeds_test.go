@@ -18,8 +18,12 @@ import (
 
 // replays makes all fixtures answer replays with a cut of two files, then an empty one.
 func replays(o *core.Options) {
-	o.FeedOps.Replay = func(_ context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error {
-		if err := each(adminapi.ReplayedCut{First: from, Last: to, Name: "b", Bytes: 3, SHA256: []byte{1}, Files: map[string][]byte{"b": []byte("two"), "a": nil}}); err != nil {
+	o.FeedOps.Replay = func(
+		_ context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error,
+	) error {
+		cut := adminapi.ReplayedCut{First: from, Last: to, Name: "b", Bytes: 3, SHA256: []byte{1},
+			Files: map[string][]byte{"b": []byte("two"), "a": nil}}
+		if err := each(cut); err != nil {
 			return err
 		}
 		return each(adminapi.ReplayedCut{First: to + 1, Last: to + 1})
@@ -55,7 +59,9 @@ func TestFeeds(t *testing.T) {
 	if !asked[len(asked)-1] || slices.Contains(asked[:len(asked)-1], true) {
 		t.Errorf("the check was told what_if: %v", asked)
 	}
-	got := want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a","x":"1"},"rooms":["Lobby"],"categories":["General"],"kinds":["Posted"]}`)
+	got := want[adminapi.Feed](f, 200, "PUT", "/feeds/j",
+		`{"adapter":"jsonl","options":{"dir":"/a","x":"1"},`+
+			`"rooms":["Lobby"],"categories":["General"],"kinds":["Posted"]}`)
 	if got.Adapter != "jsonl" || got.Options["dir"] != "/a" || got.Every != "15m0s" || len(got.Rooms) != 1 || len(got.Categories) != 1 || got.Kinds[0] != "posted" || got.Configured != "log" {
 		t.Errorf("%+v", got)
 	}
@@ -66,7 +72,8 @@ func TestFeeds(t *testing.T) {
 	f.refused(409, chat.CodeConflict, "PUT", "/feeds/j", `{"create":true}`)
 	f.refused(409, chat.CodeConflict, "PUT", "/feeds/j", `{"revision":1,"every":"2m"}`)
 	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "j", State: "paused", Reason: "disk"}}
-	if got = want[adminapi.Feed](f, 200, "POST", "/feeds/j/pause", `{"reason":"disk"}`); got.State != "paused" || got.Reason != "disk" {
+	got = want[adminapi.Feed](f, 200, "POST", "/feeds/j/pause", `{"reason":"disk"}`)
+	if got.State != "paused" || got.Reason != "disk" {
 		t.Errorf("%+v", got)
 	}
 	if e, ok := f.last().Event.(*event.FeedPaused); !ok || e.Reason != "disk" {
@@ -77,7 +84,8 @@ func TestFeeds(t *testing.T) {
 	want[adminapi.Removed](f, 200, "DELETE", "/feeds/j", "")
 	f.refused(404, chat.CodeNotFound, "DELETE", "/feeds/j", "")
 	f.refused(404, chat.CodeNotFound, "GET", "/feeds/j", "")
-	if got = want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"dir":"/b"}}`); got.Adapter != "jsonl" || got.Options["dir"] != "/b" {
+	got = want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"options":{"dir":"/b"}}`)
+	if got.Adapter != "jsonl" || got.Options["dir"] != "/b" {
 		t.Errorf("set again: %+v", got)
 	}
 }
@@ -85,11 +93,18 @@ func TestFeeds(t *testing.T) {
 // The status of a feed is that of its owner, if the owner answers.
 func TestFeedsOfOthers(t *testing.T) {
 	f := newFixture(t)
-	f.pool.Nodes = []adminapi.Member{{ID: "n1", HTTPS: "127.0.0.1:1", State: adminapi.StateLeader}, {ID: "n2", HTTPS: "127.0.0.1:2", State: adminapi.StateVoter}}
-	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "a", State: "standby", Owner: "n2", Epoch: 3, Backlog: 1}, {Feed: "b", State: "standby", Owner: "n2", Epoch: 1},
+	f.pool.Nodes = []adminapi.Member{
+		{ID: "n1", HTTPS: "127.0.0.1:1", State: adminapi.StateLeader},
+		{ID: "n2", HTTPS: "127.0.0.1:2", State: adminapi.StateVoter},
+	}
+	f.pool.FeedList = []adminapi.FeedStatus{{Feed: "a", State: "standby", Owner: "n2", Epoch: 3, Backlog: 1},
+		{Feed: "b", State: "standby", Owner: "n2", Epoch: 1},
 		{Feed: "mine", State: "waiting", Owner: "n1", Epoch: 1}}
-	owner := []adminapi.FeedStatus{{Feed: "a", State: "failing", Owner: "n2", Epoch: 3, LastError: "disk full", Backlog: 7}, {Feed: "b", State: "failing", Owner: "n2", Epoch: 0},
-		{Feed: "mine", State: "standby", Owner: "n1", Epoch: 1}}
+	owner := []adminapi.FeedStatus{
+		{Feed: "a", State: "failing", Owner: "n2", Epoch: 3, LastError: "disk full", Backlog: 7},
+		{Feed: "b", State: "failing", Owner: "n2", Epoch: 0},
+		{Feed: "mine", State: "standby", Owner: "n1", Epoch: 1},
+	}
 	silent := false
 	f.api.FeedOps.Remote = func(_ context.Context, m adminapi.Member) ([]adminapi.FeedStatus, error) {
 		if silent || m.ID != "n2" {
@@ -102,8 +117,9 @@ func TestFeedsOfOthers(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	silent = true
-	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].State != "standby" || got[0].Backlog != 1 {
-		t.Errorf("the owner does not answer: %+v", got)
+	unreached := want[[]adminapi.FeedStatus](f, 200, "GET", "/feeds", "")
+	if unreached[0].State != "standby" || unreached[0].Backlog != 1 {
+		t.Errorf("the owner does not answer: %+v", unreached)
 	}
 	if got := want[[]adminapi.FeedStatus](f, 200, "GET", "/node/feeds", ""); got[0].State != "standby" {
 		t.Errorf("%+v", got)
@@ -167,7 +183,8 @@ func TestComplianceConfigurationArchives(t *testing.T) {
 		t.Errorf("the configuration of another site: %+v", other)
 	}
 	set := want[objects.Compliance](f, 200, "PATCH", "/compliance/global", `{"adapter_type":"lyncxml","adapter_output_directory":"/a"}`)
-	if feed := want[adminapi.Feed](f, 200, "GET", "/feeds/"+set.Feed, ""); feed.Adapter != "lyncxml" || feed.Options["dir"] != "/a" {
+	feed := want[adminapi.Feed](f, 200, "GET", "/feeds/"+set.Feed, "")
+	if feed.Adapter != "lyncxml" || feed.Options["dir"] != "/a" {
 		t.Errorf("%+v: %+v", set, feed)
 	}
 }

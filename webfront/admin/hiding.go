@@ -44,7 +44,8 @@ func (x *removal) hides(ctx context.Context, s *chat.State, from, to uint64) (re
 func (a *API) hideMessages(w http.ResponseWriter, r *http.Request, x *removal, sel core.Selection) error {
 	x.hide, x.quotes = true, nil
 	return x.run(w, r, sel, func() error {
-		return answer.JSON(w, http.StatusOK, adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: hiddenStay})
+		return answer.JSON(w, http.StatusOK,
+			adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: hiddenStay})
 	})
 }
 

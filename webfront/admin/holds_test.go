@@ -43,13 +43,16 @@ func TestHolds(t *testing.T) {
 	}
 	one := `[{1 message 2 is kept by "case 1"}]`
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/messages/remove", `{}`), `[{2 message 2 is kept by "case 1"}]`)
-	named(want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"user_uri":["bob"]}`), one)
+	named(want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/messages/remove?what_if=true",
+		`{"user_uri":["bob"]}`), one)
 	until := fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/clear", until), one)
 	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/clear?what_if=true", until), one)
 	named(f.refused(409, chat.CodeConflict, "DELETE", "/rooms/Lobby", ""), one)
-	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["alice"],"filter":"one","remove":true}`); r.Messages != 1 {
-		t.Errorf("what nobody keeps: %+v", r)
+	removed := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove",
+		`{"user_uri":["alice"],"filter":"one","remove":true}`)
+	if removed.Messages != 1 {
+		t.Errorf("what nobody keeps: %+v", removed)
 	}
 
 	// A hold that is set between the check and the decision is respected.
@@ -61,12 +64,15 @@ func TestHolds(t *testing.T) {
 		}
 		return nil
 	}
-	if p := want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/clear", until); p.Rule != "H1" || !strings.Contains(p.Detail, `"sudden"`) {
-		t.Errorf("%+v", p)
+	refusal := want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/clear", until)
+	if refusal.Rule != "H1" || !strings.Contains(refusal.Detail, `"sudden"`) {
+		t.Errorf("%+v", refusal)
 	}
 	f.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, &chat.SetHold{Hold: "sudden", Info: event.HoldInfo{To: 1}})
-	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
-		t.Errorf("a hold that keeps none of it: %+v", r)
+	cleared := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear",
+		fmt.Sprintf(`{"end_date":%q}`, f.pool.Now()))
+	if cleared.Messages != 2 {
+		t.Errorf("a hold that keeps none of it: %+v", cleared)
 	}
 	if p, ok := f.last().Event.(*event.MessagesPurged); !ok || len(p.Keeps) != 1 || p.Days != 0 {
 		t.Errorf("the event does not say what it leaves: %+v", f.last().Event)

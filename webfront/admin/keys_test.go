@@ -63,7 +63,11 @@ func TestKeys(t *testing.T) {
 			return objects.NodeKeys{Node: m.ID, Keys: others[m.ID]}, nil
 		}
 	})
-	f.pool.Nodes = []adminapi.Member{{ID: "n1", State: adminapi.StateLeader}, {ID: "n2", HTTPS: "b", State: adminapi.StateVoter}, {ID: "n3", HTTPS: "c", State: adminapi.StateVoter}}
+	f.pool.Nodes = []adminapi.Member{
+		{ID: "n1", State: adminapi.StateLeader},
+		{ID: "n2", HTTPS: "b", State: adminapi.StateVoter},
+		{ID: "n3", HTTPS: "c", State: adminapi.StateVoter},
+	}
 	others["n2"], others["n3"] = []string{first}, []string{first}
 	states := func() (out []string) {
 		for _, k := range want[[]objects.Key](f, 200, "GET", "/keys", "") {

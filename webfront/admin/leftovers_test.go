@@ -39,8 +39,9 @@ func TestRoomTakesItsTexts(t *testing.T) {
 	held := change("Desk", `{"description":"second"}`)
 	p.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, &chat.SetHold{Hold: "case",
 		Info: event.HoldInfo{FromOffset: held, Categories: []event.CategoryID{must(p.pool.State().Room(p.id)).Info.Category}}})
-	if r := want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", ""); r.Note == "" || p.at(r.Offset).Kind() != event.KindRoomRemoved {
-		t.Errorf("%+v", r)
+	removed := want[adminapi.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	if removed.Note == "" || p.at(removed.Offset).Kind() != event.KindRoomRemoved {
+		t.Errorf("%+v", removed)
 	}
 	p.erased(gone...)
 

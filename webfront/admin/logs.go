@@ -216,7 +216,9 @@ func verifyIndex(ctx context.Context, l core.Log, last event.Offset, progress fu
 // Verify verifies the events from..to of a log whose committed head is head. With from 0 and to 0 it verifies
 // everything, including uncommitted entries. From event 1 on, it also computes the roots of the verifiable index
 // again. It is also used for stopped directories.
-func Verify(ctx context.Context, l core.Log, head, from, to event.Offset, progress func(done, total event.Offset)) (adminapi.VerifyResult, error) {
+func Verify(
+	ctx context.Context, l core.Log, head, from, to event.Offset, progress func(done, total event.Offset),
+) (adminapi.VerifyResult, error) {
 	if err := core.CheckRange(from, to, head); err != nil {
 		return adminapi.VerifyResult{}, err
 	}
@@ -234,7 +236,8 @@ func Verify(ctx context.Context, l core.Log, head, from, to event.Offset, progre
 		return adminapi.VerifyResult{}, err
 	}
 	if len(last) == 0 {
-		return adminapi.VerifyResult{}, fmt.Errorf("event %d is missing at the end of the log: %w", to, event.ErrCorrupt)
+		return adminapi.VerifyResult{},
+			fmt.Errorf("event %d is missing at the end of the log: %w", to, event.ErrCorrupt)
 	}
 	out := adminapi.VerifyResult{OK: true, First: max(from, 1), Last: to, Chain: last[0].Chain.String()}
 	if from <= 1 {

@@ -171,7 +171,8 @@ func TestLogFollow(t *testing.T) {
 	defer srv.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+adminapi.Prefix+"/log/events?follow=true&kind=posted", nil)
+	address := srv.URL + adminapi.Prefix + "/log/events?follow=true&kind=posted"
+	req, err := http.NewRequestWithContext(ctx, "GET", address, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -245,12 +246,14 @@ func TestLogFollowEnds(t *testing.T) {
 			f := newFixture(t)
 			room := f.talk()
 			expires := f.pool.Now().UTC().Add(30 * time.Minute).Format(time.RFC3339)
-			tok := want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"],"expires":%q}`, hashOf("ann's"), expires))
+			tok := want[adminapi.Token](f, 201, "POST", "/admin-tokens",
+				fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"],"expires":%q}`, hashOf("ann's"), expires))
 			srv := httptest.NewServer(f.api)
 			defer srv.Close()
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second) // a stream that does not end must not hang the test
 			defer cancel()
-			req, err := http.NewRequestWithContext(ctx, "GET", srv.URL+adminapi.Prefix+"/log/events?follow=true&kind=posted", nil)
+			address := srv.URL + adminapi.Prefix + "/log/events?follow=true&kind=posted"
+			req, err := http.NewRequestWithContext(ctx, "GET", address, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -314,7 +317,8 @@ func TestLogVerify(t *testing.T) {
 	res = want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?size=3&size=1&size=3", "")
 	first := f.at(1)
 	one := first.RecordHash()
-	if len(res.Trees) != 2 || res.Trees[0] != (adminapi.Tree{Size: 1, Root: base64.StdEncoding.EncodeToString(one[:])}) || res.Trees[1].Size != 3 || res.Trees[1].Root == "" {
+	firstTree := adminapi.Tree{Size: 1, Root: base64.StdEncoding.EncodeToString(one[:])}
+	if len(res.Trees) != 2 || res.Trees[0] != firstTree || res.Trees[1].Size != 3 || res.Trees[1].Root == "" {
 		t.Errorf("trees: %+v", res.Trees)
 	}
 	f.refused(400, chat.CodeInvalid, "GET", "/log/verify?size=0", "")
@@ -337,8 +341,9 @@ func TestVerifyBehind(t *testing.T) {
 		})
 		f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: "n2", HTTPS: "127.0.0.1:1", State: adminapi.StateVoter})
 		f.refused(503, chat.CodeUnavailable, "GET", "/log/verify?size=50", "")
-		if res := want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?size=51", ""); len(res.Trees) != 1 || res.Trees[0] != (adminapi.Tree{Size: 51}) {
-			t.Errorf("%+v", res)
+		beyond := want[adminapi.VerifyResult](f, 200, "GET", "/log/verify?size=51", "")
+		if len(beyond.Trees) != 1 || beyond.Trees[0] != (adminapi.Tree{Size: 51}) {
+			t.Errorf("%+v", beyond)
 		}
 	})
 }

@@ -20,12 +20,14 @@ func TestPreviewsAndImportsKnowWalls(t *testing.T) {
 	f.pool.Must(t, chat.Origin{By: "admin:root", Trusted: true},
 		&chat.SetWall{Info: event.WallInfo{Name: "deals", A: event.GroupPrincipal(banking.ID), B: event.GroupPrincipal(research.ID)}})
 
-	losing := want[adminapi.WhatIf](f, 200, "PATCH", "/groups/Research?what_if=true", `{"members":{"add":["carol"]}}`).Losing
+	addCarol := `{"members":{"add":["carol"]}}`
+	losing := want[adminapi.WhatIf](f, 200, "PATCH", "/groups/Research?what_if=true", addCarol).Losing
 	if losing == nil || len(losing.Users) != 1 || !slices.Equal(losing.Users[0].Rooms, []string{"Deal"}) {
 		t.Errorf("the preview says %+v", losing)
 	}
 	for _, query := range []string{"?what_if=true", ""} {
-		got := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import"+query, `{"rows":[{"line":2,"kind":"group","name":"Research","members":["alice@contoso.test"]}]}`).Walls
+		got := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import"+query,
+			`{"rows":[{"line":2,"kind":"group","name":"Research","members":["alice@contoso.test"]}]}`).Walls
 		if got == nil || !slices.Equal(*got,
 			[]string{`barrier "deals": alice@contoso.test is on both sides, and has only exempt rooms`,
 				`barrier "deals": alice@contoso.test moves from "Banking" to both sides, and loses 1 room`,

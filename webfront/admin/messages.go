@@ -23,20 +23,24 @@ func (a *API) messageRoutes() []core.Route {
 		{Name: "case_sensitive", Kind: "boolean"}, {Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
 		core.PostedBy, core.WithConversations, core.WithRooms, core.ResultSize}
 	return []core.Route{
-		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.Message{}, Lines: true,
+		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true,
+			Out: adminapi.Message{}, Lines: true,
 			Summary: "Messages of a room, oldest first", Handle: a.getMessages,
 			Params: append(slices.Clip(selecting),
 				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
-		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.FoundMessage{}, Lines: true,
+		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.FoundMessage{},
+			Lines:   true,
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first",
 			Handle:  a.core.SearchingHold(a.searchMessages),
 			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
 				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold, core.FileContents})},
-		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: adminapi.RemoveMessages{}, Out: adminapi.MessagesRemoved{},
+		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove,
+			In: adminapi.RemoveMessages{}, Out: adminapi.MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.removeMessages)},
-		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: adminapi.ClearRoom{}, Out: adminapi.MessagesRemoved{},
+		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: adminapi.ClearRoom{},
+			Out:     adminapi.MessagesRemoved{},
 			Summary: "Remove all messages of a room up to and including a time", Params: []core.Param{core.WhatIf},
 			Handle: core.WithBody(a.core, a.clearRoom)},
 		{Method: "POST", Path: "/searches/erase", Right: roles.MessageRemove,
@@ -95,8 +99,9 @@ func selectionOf(m *adminapi.MessageQuery, w http.ResponseWriter, s *chat.State,
 
 // queryIn returns the query in the address of a request.
 func queryIn(v url.Values) (adminapi.MessageQuery, error) {
-	q := adminapi.MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"), CaseSensitive: v.Get("case_sensitive") == "true",
-		StartDate: v.Get("start_date"), EndDate: v.Get("end_date"), UserURI: v["user_uri"]}
+	q := adminapi.MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"),
+		CaseSensitive: v.Get("case_sensitive") == "true",
+		StartDate:     v.Get("start_date"), EndDate: v.Get("end_date"), UserURI: v["user_uri"]}
 	for _, text := range v["id"] {
 		id, err := strconv.ParseUint(text, 10, 63)
 		if err != nil {
@@ -152,7 +157,8 @@ func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, ty
 }
 
 func showMessage(room string, m *core.StoredMessage) adminapi.Message {
-	out := adminapi.Message{Room: room, ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Alert: m.Alert, Title: m.Title, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
+	out := adminapi.Message{Room: room, ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Alert: m.Alert,
+		Title: m.Title, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
 		Bot:     m.Bot,
 		ByAdmin: m.ByAdmin, Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, Unlogged: m.Unlogged && !m.Hidden, Hidden: m.Hidden, Traits: m.Traits}
 	var links []adminapi.MessageLink

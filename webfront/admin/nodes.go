@@ -163,7 +163,9 @@ func (n *Nodes) Download(ctx context.Context, m adminapi.Member, id string) (out
 }
 
 // PeerFeeds returns a function for FeedOps.Remote. client is as for Peers.
-func PeerFeeds(client func(node string) *tls.Config) func(context.Context, adminapi.Member) ([]adminapi.FeedStatus, error) {
+func PeerFeeds(
+	client func(node string) *tls.Config,
+) func(context.Context, adminapi.Member) ([]adminapi.FeedStatus, error) {
 	nodes := NewNodes(client)
 	return func(ctx context.Context, m adminapi.Member) (out []adminapi.FeedStatus, err error) {
 		return out, nodes.askUpTo(ctx, m, "/node/feeds", nil, 1<<20, &out)

@@ -285,15 +285,17 @@ func TestActiveServers(t *testing.T) {
 		f.pool.Nodes = append(f.pool.Nodes, adminapi.Member{ID: n, State: adminapi.StateVoter})
 		f.pool.Must(t, chat.Origin{By: event.NodePrincipal(n), Node: n, Trusted: true}, &chat.StartNode{Version: "test"})
 	}
-	if a := want[adminapi.ActiveServers](f, 200, "GET", "/active-servers", ""); len(a.ActiveServers) != 3 || len(a.IdleServers) != 0 {
-		t.Errorf("%+v", a)
+	active := want[adminapi.ActiveServers](f, 200, "GET", "/active-servers", "")
+	if len(active.ActiveServers) != 3 || len(active.IdleServers) != 0 {
+		t.Errorf("%+v", active)
 	}
 	f.refused(409, chat.CodeConflict, "PATCH", "/active-servers", `{"swap":true}`) // no node would accept connections
 	a := want[adminapi.ActiveServers](f, 200, "PATCH", "/active-servers", `{"active_servers":{"remove":["n2"]}}`)
 	if fmt.Sprint(a) != "{[n1 n3] [n2]}" {
 		t.Errorf("%+v", a)
 	}
-	if a = want[adminapi.ActiveServers](f, 200, "PATCH", "/active-servers", `{"swap":true}`); fmt.Sprint(a) != "{[n2] [n1 n3]}" {
+	a = want[adminapi.ActiveServers](f, 200, "PATCH", "/active-servers", `{"swap":true}`)
+	if fmt.Sprint(a) != "{[n2] [n1 n3]}" {
 		t.Errorf("%+v", a)
 	}
 	f.refused(404, chat.CodeNotFound, "PATCH", "/active-servers", `{"active_servers":{"add":["n9"]}}`)
@@ -321,27 +323,32 @@ func TestRemoveMessages(t *testing.T) {
 	if got := texts("?filter=DREI&case_sensitive=true"); got != nil {
 		t.Errorf("%q", got)
 	}
-	w := want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"filter":"drei","match_clause":"or"}`)
+	w := want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true",
+		`{"filter":"drei","match_clause":"or"}`)
 	if len(w.Events) != 2 || strings.Count(string(w.Events[0]), `"message_id"`) != 2 || !strings.Contains(string(w.Events[1]), "texts_erased") {
 		t.Errorf("%s", w.Events)
 	}
 	if read, ok := f.last().Event.(*event.AdminRead); !ok || !strings.HasSuffix(read.Filter, "&filter=drei&match_clause=or") {
 		t.Errorf("a question for words is not recorded: %+v", f.last().Event)
 	}
-	r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["bob"]}`, adminapi.KeyHeader, "k")
+	r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"user_uri":["bob"]}`,
+		adminapi.KeyHeader, "k")
 	if r.Messages != 1 || r.Offset != f.head() || r.Room != "Lobby" {
 		t.Errorf("%+v", r)
 	}
 	if got := texts("?user_uri=bob"); len(got) != 1 || got[0] != chat.DefaultReplacement {
 		t.Errorf("%q", got)
 	}
-	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"one","replace_message":"gone"}`)
+	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove",
+		`{"filter":"one","replace_message":"gone"}`)
 	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"drei","remove":true}`)
 	if got := texts(""); fmt.Sprint(got) != "[gone "+chat.DefaultReplacement+"]" {
 		t.Errorf("%q", got)
 	}
-	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"filter":"nothing like it"}`); r.Messages != 0 || r.Offset != 0 {
-		t.Errorf("%+v", r)
+	unmatched := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove",
+		`{"filter":"nothing like it"}`)
+	if unmatched.Messages != 0 || unmatched.Offset != 0 {
+		t.Errorf("%+v", unmatched)
 	}
 	for _, bad := range []string{`{"match_clause":"some"}`, `{"start_date":"yesterday"}`, `{"remove":true,"replace_message":"x"}`} {
 		f.refused(400, chat.CodeInvalid, "POST", "/rooms/Lobby/messages/remove", bad)
@@ -349,11 +356,15 @@ func TestRemoveMessages(t *testing.T) {
 	f.refused(404, chat.CodeNotFound, "POST", "/rooms/Nowhere/messages/remove", `{}`)
 
 	f.refused(400, chat.CodeInvalid, "POST", "/rooms/Lobby/clear", `{}`)
-	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear", `{"end_date":"2001-01-01T00:00:00Z"}`); r.Messages != 0 {
-		t.Errorf("%+v", r)
+	clearedNone := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/clear",
+		`{"end_date":"2001-01-01T00:00:00Z"}`)
+	if clearedNone.Messages != 0 {
+		t.Errorf("%+v", clearedNone)
 	}
-	if r := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/"+string(room)+"/clear", fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())); r.Messages != 2 {
-		t.Errorf("%+v", r)
+	clearedAll := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/"+string(room)+"/clear",
+		fmt.Sprintf(`{"end_date":%q}`, f.pool.Now()))
+	if clearedAll.Messages != 2 {
+		t.Errorf("%+v", clearedAll)
 	}
 	if got := texts(""); got != nil {
 		t.Errorf("%q", got)
@@ -398,7 +409,8 @@ func TestDirectoryImport(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 	before := f.head()
-	if d = want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", b); f.head() == before || d.Offset != f.head() {
+	d = want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import", b)
+	if f.head() == before || d.Offset != f.head() {
 		t.Errorf("%+v", d)
 	}
 	g := want[objects.Group](f, 200, "GET", "/groups/staff", "")

@@ -18,10 +18,12 @@ import (
 
 func (a *API) overviewRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/findings", Right: roles.PoolRead, Summary: "What parley doctor finds, with what to do", Out: []adminapi.Finding{}, Handle: a.getFindings},
+		{Method: "GET", Path: "/findings", Right: roles.PoolRead, Summary: "What parley doctor finds, with what to do",
+			Out: []adminapi.Finding{}, Handle: a.getFindings},
 		{Method: "GET", Path: "/pulse", Right: roles.PoolRead, Out: []adminapi.Minute{}, Handle: core.Show(a.minutes),
 			Summary: "Posts, waits and people of the last hour, by minute, since the node that answers has started"},
-		{Method: "GET", Path: "/upkeep", Right: roles.PoolRead, Summary: "The last backup and drill", Out: adminapi.Upkeep{}, Handle: a.getUpkeep},
+		{Method: "GET", Path: "/upkeep", Right: roles.PoolRead, Summary: "The last backup and drill",
+			Out: adminapi.Upkeep{}, Handle: a.getUpkeep},
 	}
 }
 

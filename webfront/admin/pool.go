@@ -48,9 +48,11 @@ func (a *API) poolRoutes() []core.Route {
 			Out: lockout.History{}, Handle: a.getAttempts,
 			Summary: "Wrong passwords of an account that this node has sent to Active Directory, to avoid a lockout",
 			Params:  []core.Param{{Name: "id", Kind: "string", Doc: "id of the account"}}},
-		{Method: "GET", Path: "/node/machine", Right: roles.PoolRead, Nodes: true, Out: adminapi.Machine{}, Handle: a.getMachine,
+		{Method: "GET", Path: "/node/machine", Right: roles.PoolRead, Nodes: true, Out: adminapi.Machine{},
+			Handle:  a.getMachine,
 			Summary: "Clock, disk, certificate and unusual settings of the node that answers"},
-		{Method: "GET", Path: "/machines", Right: roles.PoolRead, Out: []adminapi.Machine{}, Handle: a.listMachines, Summary: "The same of all nodes; one that does not answer within 5 s has an error"},
+		{Method: "GET", Path: "/machines", Right: roles.PoolRead, Out: []adminapi.Machine{}, Handle: a.listMachines,
+			Summary: "The same of all nodes; one that does not answer within 5 s has an error"},
 		{Method: "GET", Path: "/jobs", Right: roles.PoolRead, Out: []adminapi.JobStatus{}, Handle: a.listJobs,
 			Summary: "Background jobs with their last success and error; failing ones come first",
 			Params:  []core.Param{{Name: "all_nodes", Kind: "boolean", Doc: "list each job for every node"}}},
@@ -60,30 +62,43 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "PATCH", Path: "/pool", Right: roles.PoolChange, Summary: "Set the site of the pool",
 			In:  adminapi.PoolChange{},
 			Out: adminapi.PoolInfo{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setPool)},
-		{Method: "GET", Path: "/status", Right: roles.PoolRead, Early: true, Summary: "Status of all nodes; one that does not answer within 2 s is down", Out: []adminapi.NodeStatus{}, Handle: a.getStatus},
-		{Method: "GET", Path: "/active-servers", Right: roles.PoolRead, Summary: "Nodes that accept new connections", Out: adminapi.ActiveServers{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.activeServers)},
+		{Method: "GET", Path: "/status", Right: roles.PoolRead, Early: true,
+			Summary: "Status of all nodes; one that does not answer within 2 s is down", Out: []adminapi.NodeStatus{},
+			Handle: a.getStatus},
+		{Method: "GET", Path: "/active-servers", Right: roles.PoolRead, Summary: "Nodes that accept new connections",
+			Out: adminapi.ActiveServers{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.activeServers)},
 		{Method: "PATCH", Path: "/active-servers", Right: roles.PoolChange, In: adminapi.ActiveServersChange{},
 			Out: adminapi.ActiveServers{}, Params: []core.Param{core.WhatIf},
 			Handle:  core.WithBody(a.core, a.setActive),
 			Summary: "Set the nodes that accept new connections; the others keep those they have"},
-		{Method: "POST", Path: "/members", Right: roles.PoolChange, Only: core.TheLeader, In: adminapi.AddMember{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.addMember,
+		{Method: "POST", Path: "/members", Right: roles.PoolChange, Only: core.TheLeader, In: adminapi.AddMember{},
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.addMember,
 			Summary: "Add a node as a standby or as a voter; a voter gets its vote after it has caught up"},
 		{Method: "DELETE", Path: "/members/{member}", Right: roles.PoolChange, Only: core.TheLeader, Upgrades: true,
 			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.removeMember,
 			Summary: "Remove a node"},
-		{Method: "POST", Path: "/members/{member}/promote", Right: roles.PoolChange, Only: core.TheLeader, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("promote", core.Pool.Promote),
+		{Method: "POST", Path: "/members/{member}/promote", Right: roles.PoolChange, Only: core.TheLeader,
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf},
+			Handle:  a.toMember("promote", core.Pool.Promote),
 			Summary: "Make a standby a voter; waits until it has caught up"},
-		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("demote", core.Pool.Demote),
+		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader,
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf},
+			Handle:  a.toMember("demote", core.Pool.Demote),
 			Summary: "Make a voter a standby; refused if the other voters need it"},
-		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
+		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode,
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
 			Summary: "Make a node hand its clients and the leadership over to the others; " +
 				"the answer comes when it has none left. " +
 				"Refused if no other node can take the clients or the leadership; what_if checks that too"},
-		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
+		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode,
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
 			Summary: "Make a drained node accept clients again"},
-		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: adminapi.Shed{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,
+		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode,
+			In: adminapi.Shed{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf},
+			Handle:  a.shedClients,
 			Summary: "Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do"},
-		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
+		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode,
+			Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
 			Summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
 		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, Upgrades: true,
 			In: adminapi.Transfer{}, Out: adminapi.MemberChanged{}, Params: []core.Param{core.WhatIf},
@@ -106,8 +121,9 @@ func (a *API) getOpenAPI(w http.ResponseWriter, _ *http.Request) error {
 
 func (a *API) poolInfo() adminapi.PoolInfo {
 	s := a.Pool.State()
-	return adminapi.PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(), Formed: s.Formed(),
-		Leader: leaderOf(a.Pool.Members()).ID, Node: a.Options.Node, Offset: s.Offset(), FileQuota: objects.ShowSize(s.Limits().FileQuota), FileBytes: s.FileBytes()}
+	return adminapi.PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(),
+		Formed: s.Formed(), Leader: leaderOf(a.Pool.Members()).ID, Node: a.Options.Node, Offset: s.Offset(),
+		FileQuota: objects.ShowSize(s.Limits().FileQuota), FileBytes: s.FileBytes()}
 }
 
 func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.PoolChange) error {
@@ -258,9 +274,12 @@ func (a *API) statusOf(ctx context.Context, m adminapi.Member) (st adminapi.Node
 			return adminapi.NodeStatus{State: m.State, Failing: []string{"descriptors"}, Problems: []string{
 				"descriptors: " + shortage.NoDescriptors + "; that was its last report, and now it does not answer"}}
 		case a.Runs != nil && a.Runs(m.ID):
-			st = adminapi.NodeStatus{Problems: []string{fmt.Sprintf("runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network", m.HTTPS, a.Options.Node, err)}}
+			st = adminapi.NodeStatus{Problems: []string{fmt.Sprintf(
+				"runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network",
+				m.HTTPS, a.Options.Node, err)}}
 		default:
-			return adminapi.NodeStatus{State: adminapi.StateDown, Problems: []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}}
+			return adminapi.NodeStatus{State: adminapi.StateDown, Problems: []string{fmt.Sprintf(
+				"does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}}
 		}
 		if m.State == adminapi.StateDown { // it has just answered
 			m.State = adminapi.StateVoter
@@ -311,7 +330,8 @@ func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
 		switch {
 		case m.ID == b.ID:
 			out.Addr, out.Was = b.Addr, m.Addr
-			out.Unchanged = m.Addr == b.Addr && (b.Standby || m.State == adminapi.StateLeader || m.State == adminapi.StateVoter)
+			out.Unchanged = m.Addr == b.Addr &&
+				(b.Standby || m.State == adminapi.StateLeader || m.State == adminapi.StateVoter)
 		case m.Addr == b.Addr:
 			return chat.Refuse(chat.CodeConflict, "cannot add node %s: %s is the address of node %s", b.ID, b.Addr, m.ID)
 		}
@@ -376,7 +396,9 @@ func (a *API) change(w http.ResponseWriter, r *http.Request, action string, id e
 }
 
 // changeMember is change with the beginning of the answer.
-func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out adminapi.MemberChanged, do func(context.Context) error) error {
+func (a *API) changeMember(
+	w http.ResponseWriter, r *http.Request, out adminapi.MemberChanged, do func(context.Context) error,
+) error {
 	action, id := out.Action, out.Node
 	if core.AsksWhatIf(r) {
 		out.WhatIf = true
@@ -387,7 +409,8 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out adminapi.
 	}
 	a.Logger.Info("membership changed", core.KeyAction, action, core.KeyNode, id, core.KeyAdmin, core.CallerOf(r).Who)
 	for _, m := range a.Pool.Members() {
-		if (action == "remove" || action == "demote") && m.ID != id && (m.State == adminapi.StateLeader || m.State == adminapi.StateVoter) {
+		if (action == "remove" || action == "demote") && m.ID != id &&
+			(m.State == adminapi.StateLeader || m.State == adminapi.StateVoter) {
 			out.Voters++
 		}
 	}
@@ -466,7 +489,8 @@ func (a *API) restartMember(w http.ResponseWriter, r *http.Request) error {
 func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 	name := r.PathValue("projection")
 	find := func() int {
-		return slices.IndexFunc(a.Pool.Projections(), func(p adminapi.ProjectionStatus) bool { return p.Projection == name })
+		named := func(p adminapi.ProjectionStatus) bool { return p.Projection == name }
+		return slices.IndexFunc(a.Pool.Projections(), named)
 	}
 	if find() < 0 {
 		return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)

@@ -28,7 +28,8 @@ func TestStatus(t *testing.T) {
 		o.Remote = func(_ context.Context, m adminapi.Member, _ event.Offset) (adminapi.NodeStatus, error) {
 			switch m.ID {
 			case "n2":
-				return adminapi.NodeStatus{Node: "n2", State: "whatever it thinks", Applied: 1, Committed: 9, Version: "v", Sessions: 7}, nil
+				return adminapi.NodeStatus{Node: "n2", State: "whatever it thinks", Applied: 1, Committed: 9,
+					Version: "v", Sessions: 7}, nil
 			case "n4":
 				return adminapi.NodeStatus{Node: "n4", Applied: 9, Committed: 9, Version: "v"}, nil
 			}
@@ -63,7 +64,9 @@ func TestStatus(t *testing.T) {
 	f.api.Runs = func(id event.NodeID) bool { return id == "n3" } // only its HTTPS port is closed
 	f.pool.Nodes[3].Vote, f.pool.Nodes[3].Site = adminapi.VoteLent, "west"
 	all := want[[]adminapi.NodeStatus](f, 200, "GET", "/status", "")
-	if n3, n4 := all[2], all[3]; n3.State != adminapi.StateVoter || !strings.Contains(fmt.Sprint(n3.Problems), "HTTPS port x:2") || n4.State != adminapi.StateStandby || n4.Site != "west" {
+	n3, n4 := all[2], all[3]
+	if n3.State != adminapi.StateVoter || !strings.Contains(fmt.Sprint(n3.Problems), "HTTPS port x:2") ||
+		n4.State != adminapi.StateStandby || n4.Site != "west" {
 		t.Errorf("%+v", all)
 	}
 	f.pool.Nodes = []adminapi.Member{{ID: "n5", State: adminapi.StateLeader}} // n1 was removed, and still runs
@@ -239,13 +242,16 @@ func TestLists(t *testing.T) {
 func TestAddressOfMember(t *testing.T) {
 	f := newFixture(t)
 	f.refused(409, chat.CodeConflict, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:1"}`)
-	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:1"}`); !got.Unchanged {
-		t.Errorf("the same address: %+v", got)
+	same := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:1"}`)
+	if !same.Unchanged {
+		t.Errorf("the same address: %+v", same)
 	}
-	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:2"}`); got.Unchanged || got.Was != "127.0.0.1:1" || got.Addr != "127.0.0.1:2" {
-		t.Errorf("another address: %+v", got)
+	moved := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n1","addr":"127.0.0.1:2"}`)
+	if moved.Unchanged || moved.Was != "127.0.0.1:1" || moved.Addr != "127.0.0.1:2" {
+		t.Errorf("another address: %+v", moved)
 	}
-	if got := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:2"}`); got != (adminapi.MemberChanged{Action: "add", Node: "n2"}) {
-		t.Errorf("a new node: %+v", got)
+	added := want[adminapi.MemberChanged](f, 200, "POST", "/members", `{"id":"n2","addr":"127.0.0.1:2"}`)
+	if added != (adminapi.MemberChanged{Action: "add", Node: "n2"}) {
+		t.Errorf("a new node: %+v", added)
 	}
 }

@@ -28,8 +28,11 @@ type fakeProver struct {
 	broken   error
 }
 
-func (p *fakeProver) Texts(_ context.Context, _ string, r adminapi.ProvenRange, visit func(adminapi.ProofPiece) error) error {
-	if err := visit(adminapi.ProofPiece{Offset: r.First, Text: []byte{byte(r.Last), byte(r.End), byte(r.Size)}}); err != nil {
+func (p *fakeProver) Texts(
+	_ context.Context, _ string, r adminapi.ProvenRange, visit func(adminapi.ProofPiece) error,
+) error {
+	piece := adminapi.ProofPiece{Offset: r.First, Text: []byte{byte(r.Last), byte(r.End), byte(r.Size)}}
+	if err := visit(piece); err != nil {
 		return err
 	}
 	return p.broken
@@ -49,7 +52,8 @@ func (p *fakeProver) Prove(
 	_ context.Context, feed string, from, to event.Offset, since, size int64,
 ) (adminapi.FeedProof, error) {
 	p.feedName, p.from, p.to, p.since, p.size = feed, from, to, since, size
-	return adminapi.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool", Directory: "/archive"}, p.broken
+	return adminapi.FeedProof{Proof: json.RawMessage(`{"format":"x"}`), Checkpoint: "pool",
+		Directory: "/archive"}, p.broken
 }
 
 func (p *fakeProver) Records(_ context.Context, from, to event.Offset, visit func(event.Time, []byte) error) error {
@@ -61,7 +65,9 @@ func (p *fakeProver) Records(_ context.Context, from, to event.Offset, visit fun
 	return p.broken
 }
 
-func (p *fakeProver) Case(_ context.Context, q adminapi.CaseQuery, begin func() error, write func(string, []byte) error) (lacks adminapi.CaseLacks, err error) {
+func (p *fakeProver) Case(
+	_ context.Context, q adminapi.CaseQuery, begin func() error, write func(string, []byte) error,
+) (lacks adminapi.CaseLacks, err error) {
 	if slices.Contains(q.Rooms, "nowhere") {
 		return lacks, chat.Refuse(chat.CodeNotFound, "no room %q", q.Rooms)
 	}

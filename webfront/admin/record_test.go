@@ -39,7 +39,8 @@ func TestLongQuestion(t *testing.T) {
 func TestQuestionInTheBody(t *testing.T) {
 	f := newFixture(t)
 	f.talk()
-	want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true", `{"id":2,"user_uri":["alice","bob"],"case_sensitive":true}`)
+	want[adminapi.WhatIf](f, 200, "POST", "/rooms/Lobby/messages/remove?what_if=true",
+		`{"id":2,"user_uri":["alice","bob"],"case_sensitive":true}`)
 	if r, ok := f.last().Event.(*event.AdminRead); !ok || r.Filter != "/rooms/Lobby/messages/remove?what_if=true&case_sensitive=true&id=2&user_uri=alice&user_uri=bob" {
 		t.Errorf("%+v", f.last().Event)
 	}
@@ -93,7 +94,9 @@ type lateProver struct {
 	meanwhile func()
 }
 
-func (p *lateProver) Case(_ context.Context, _ adminapi.CaseQuery, begin func() error, write func(string, []byte) error) (lacks adminapi.CaseLacks, err error) {
+func (p *lateProver) Case(
+	_ context.Context, _ adminapi.CaseQuery, begin func() error, write func(string, []byte) error,
+) (lacks adminapi.CaseLacks, err error) {
 	if err := begin(); err != nil {
 		return lacks, err
 	}
@@ -135,7 +138,10 @@ func TestAnswerEndsWithTheRole(t *testing.T) {
 		f.pool.Must(t, bobAtHisDesk, &chat.Post{Room: room, Text: "the end"})
 		r := httptest.NewRequest("GET", adminapi.Prefix+path, nil)
 		r.Header.Set("Authorization", "Bearer "+f.issue("ann", "auditor"))
-		w := &watched{httptest.NewRecorder(), func() { want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`) }}
+		changeRoles := func() {
+			want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"set":["operator"]}}`)
+		}
+		w := &watched{httptest.NewRecorder(), changeRoles}
 		f.api.ServeHTTP(w, r)
 		if got := w.Body.String(); strings.Contains(got, "the end") || strings.Count(got, `{"problem":`) != 1 || !strings.HasSuffix(got, "}}\n") {
 			t.Errorf("%s ends with %s", path, got[max(0, len(got)-300):])

@@ -384,17 +384,25 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 // warn tells what stays, though the administrator may expect it to go.
 func (x *removal) warn(w http.ResponseWriter) {
 	if x.s.Began(&x.o) {
-		w.Header().Add(adminapi.WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
+		w.Header().Add(adminapi.WarningHeader,
+			"this request was carried out before, and the answer counts only what was left; "+
+				"the events messages_removed in the log list all that it removed")
 	}
 	if x.left > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that stay because a legal hold keeps them: %d. They are in no history, only in the log", x.left))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(
+			"messages that stay because a legal hold keeps them: %d. "+
+				"They are in no history, only in the log", x.left))
 	}
 	if x.spared > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that match the filter only without its punctuation, and so are not selected: %d. To remove them too, leave the punctuation out, or name them by id", x.spared))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(
+			"messages that match the filter only without its punctuation, and so are not selected: %d. "+
+				"To remove them too, leave the punctuation out, or name them by id", x.spared))
 	}
 	warnOfFurtherMessages(w, x.further)
 	if x.replaced > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(
+			"messages that stay because they have an administrator's text, "+
+				"which can be removed but not hidden: %d", x.replaced))
 	}
 }
 
@@ -464,7 +472,8 @@ func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
 }
 
 func (x *removal) answer(w http.ResponseWriter) error {
-	return answer.JSON(w, http.StatusOK, adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: copiesStay})
+	return answer.JSON(w, http.StatusOK,
+		adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: copiesStay})
 }
 
 // removeRoom is submit for the removal of a room.

@@ -268,8 +268,9 @@ func TestAuthorWithComma(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "mine")
 	want[objects.User](p.fixture, 200, "PATCH", "/users/alice", `{"display_name":"Liddell, Alice"}`)
-	if got := p.do("GET", "/rooms/"+p.name+"/messages?user_uri=liddell&user_uri=Alice&user_uri=bob", ""); !strings.Contains(got.Body.String(), "mine") || got.Header().Get(adminapi.WarningHeader) != "" {
-		t.Errorf("%v: %s", got.Header(), got.Body)
+	found := p.do("GET", "/rooms/"+p.name+"/messages?user_uri=liddell&user_uri=Alice&user_uri=bob", "")
+	if !strings.Contains(found.Body.String(), "mine") || found.Header().Get(adminapi.WarningHeader) != "" {
+		t.Errorf("%v: %s", found.Header(), found.Body)
 	}
 	want[objects.User](p.fixture, 200, "PATCH", "/users/alice", `{"display_name":"Bob, Alice"}`)
 	p.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"user_uri":["Bob","Alice"]}`)
@@ -295,8 +296,9 @@ func TestRoomWithoutHistory(t *testing.T) {
 		p.say("alice", text)
 	}
 	p.say("bob", "held")
-	if got := streamed[adminapi.Message](p.fixture, "/rooms/Desk/messages?id=2"); len(got) != 1 || got[0].Body != "two" || !got[0].Unlogged {
-		t.Errorf("%+v", got)
+	second := streamed[adminapi.Message](p.fixture, "/rooms/Desk/messages?id=2")
+	if len(second) != 1 || second[0].Body != "two" || !second[0].Unlogged {
+		t.Errorf("%+v", second)
 	}
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"user_uri":["bob"]}`)
 	p.refused(409, chat.CodeConflict, "POST", "/rooms/Desk"+rm, `{"id":4}`)

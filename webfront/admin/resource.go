@@ -53,7 +53,8 @@ func (rs *resource[V, J, C, P]) routes() []core.Route {
 			In: *new(C), Out: *new(J), Params: written, Handle: core.WithBody(a.core, rs.patch)})
 	}
 	if rs.Drop != nil {
-		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops, Out: adminapi.Removed{},
+		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops,
+			Out:    adminapi.Removed{},
 			Params: append(slices.Clone(rs.RmParams), core.WhatIf), Handle: rs.delete})
 	}
 	return out
@@ -237,7 +238,8 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 		}
 		id := subject(e)
 		if id == "" {
-			return chat.Refuse(chat.CodeConflict, "the %s was used for another request; use a new one", adminapi.KeyHeader)
+			return chat.Refuse(chat.CodeConflict,
+				"the %s was used for another request; use a new one", adminapi.KeyHeader)
 		}
 		rs.a.core.Confirmed(r.Context(), w, e.Offset)
 		return rs.answer(w, r, http.StatusOK, id, e.Offset)

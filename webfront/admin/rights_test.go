@@ -59,7 +59,8 @@ func TestRights(t *testing.T) {
 			continue
 		}
 		ask := func(token string) *httptest.ResponseRecorder {
-			r := httptest.NewRequest(rt.Method, adminapi.Prefix+pathParam.ReplaceAllString(rt.Path, "x")+"?no_such_parameter=1", nil)
+			target := adminapi.Prefix + pathParam.ReplaceAllString(rt.Path, "x") + "?no_such_parameter=1"
+			r := httptest.NewRequest(rt.Method, target, nil)
 			r.Header.Set("Authorization", "Bearer "+token)
 			w := httptest.NewRecorder()
 			f.api.ServeHTTP(w, r)
@@ -140,8 +141,9 @@ func TestTokens(t *testing.T) {
 	f.refused(403, chat.CodeForbidden, "GET", "/rooms", "", as(token)...)
 	f.refused(400, chat.CodeInvalid, "PATCH", "/admins/ann", `{"roles":{"add":["king"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/boss", `{"roles":{"set":["auditor"]}}`) // himself
-	if all := want[[]adminapi.Admin](f, 200, "GET", "/admins", ""); len(all) != 2 || !all[1].Configured || all[1].Roles[0] != "administrator" {
-		t.Errorf("%+v", all)
+	admins := want[[]adminapi.Admin](f, 200, "GET", "/admins", "")
+	if len(admins) != 2 || !admins[1].Configured || admins[1].Roles[0] != "administrator" {
+		t.Errorf("%+v", admins)
 	}
 
 	// The tokens of a user are removed with the account.
@@ -154,7 +156,8 @@ func TestTokens(t *testing.T) {
 	// It expires, or is revoked.
 	soon := f.pool.Now() + event.Time(20*time.Second)
 	short := "parley_short"
-	want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"ann","sha256":%q,"expires":%q}`, hashOf(short), soon))
+	want[adminapi.Token](f, 201, "POST", "/admin-tokens",
+		fmt.Sprintf(`{"admin":"ann","sha256":%q,"expires":%q}`, hashOf(short), soon))
 	want[adminapi.Self](f, 200, "GET", "/self", "", as(short)...)
 	for f.pool.Now() < soon {
 		f.pool.Must(t, chat.Origin{By: "admin:boss", Trusted: true}, &chat.RecordRead{What: "log.read", Filter: fmt.Sprint(f.pool.Now())})
@@ -176,7 +179,8 @@ func TestTokenOnce(t *testing.T) {
 	b := fmt.Sprintf(`{"admin":"ann","sha256":%q,"roles":["auditor"]}`, hashOf("x"))
 	one := want[adminapi.Token](f, 201, "POST", "/admin-tokens", b, adminapi.KeyHeader, "k")
 	head := f.head()
-	if two := want[adminapi.Token](f, 201, "POST", "/admin-tokens", b, adminapi.KeyHeader, "k"); two.Token != one.Token || f.head() != head {
+	two := want[adminapi.Token](f, 201, "POST", "/admin-tokens", b, adminapi.KeyHeader, "k")
+	if two.Token != one.Token || f.head() != head {
 		t.Errorf("%+v, then %+v", one, two)
 	}
 }
@@ -339,11 +343,13 @@ func TestLastRoleOfAConfiguredAdministrator(t *testing.T) {
 	want[adminapi.Admin](f, 200, "PATCH", "/admins/clerk", `{"roles":{"set":["auditor"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/clerk", `{"roles":{"remove":["auditor"]}}`)
 	f.refused(409, chat.CodeConflict, "PATCH", "/admins/clerk", `{"roles":{"set":[]}}`)
-	if self := want[adminapi.Self](f, 200, "GET", "/self", "", as("clerk's")...); len(self.Roles) != 1 || self.Roles[0] != "auditor" {
+	self := want[adminapi.Self](f, 200, "GET", "/self", "", as("clerk's")...)
+	if len(self.Roles) != 1 || self.Roles[0] != "auditor" {
 		t.Errorf("the roles are %v", self.Roles)
 	}
 	f.issue("ann", "auditor") // an administrator of the pool may lose the last role
-	if got := want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"remove":["auditor"]}}`); len(got.Roles) != 0 {
-		t.Errorf("ann is %v", got.Roles)
+	stripped := want[adminapi.Admin](f, 200, "PATCH", "/admins/ann", `{"roles":{"remove":["auditor"]}}`)
+	if len(stripped.Roles) != 0 {
+		t.Errorf("ann is %v", stripped.Roles)
 	}
 }

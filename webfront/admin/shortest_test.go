@@ -33,8 +33,9 @@ func (p *place) refuses(method, path, body string, words ...string) {
 
 func (p *place) hides(messages int, fields string) {
 	p.t.Helper()
-	if r := want[adminapi.MessagesRemoved](p.fixture, 200, "POST", "/rooms/"+p.name+rm, `{"hide":true`+fields+"}"); r.Messages != messages {
-		p.t.Errorf("%s hides %d messages, want %d", fields, r.Messages, messages)
+	hidden := want[adminapi.MessagesRemoved](p.fixture, 200, "POST", "/rooms/"+p.name+rm, `{"hide":true`+fields+"}")
+	if hidden.Messages != messages {
+		p.t.Errorf("%s hides %d messages, want %d", fields, hidden.Messages, messages)
 	}
 }
 
@@ -252,8 +253,9 @@ func TestShortestRetentionWarns(t *testing.T) {
 		{"PATCH", "/categories/Long", `{"description":"x"}`, ""},
 	} {
 		for _, query := range []string{"?what_if=true", ""} {
-			if got := p.do(c[0], c[1]+query, c[2]).Header().Get(adminapi.WarningHeader); !strings.Contains(got, c[3]) || c[3] == "" && got != "" {
-				t.Errorf("%s%s %s warns %q, want %q", c[1], query, c[2], got, c[3])
+			warning := p.do(c[0], c[1]+query, c[2]).Header().Get(adminapi.WarningHeader)
+			if !strings.Contains(warning, c[3]) || c[3] == "" && warning != "" {
+				t.Errorf("%s%s %s warns %q, want %q", c[1], query, c[2], warning, c[3])
 			}
 		}
 	}

@@ -57,7 +57,9 @@ func (a *API) signInRoutes() []core.Route {
 			Handle:  core.Show(a.singleSignOn),
 			Summary: "Accounts and sign-ins that the single sign-on provider cannot end, and people with two accounts"},
 		{Method: "GET", Path: "/bot-tokens", Right: roles.UserRead, Summary: "Tokens with which programs use a room in the name of a user, by user",
-			Out: []adminapi.BotToken{}, Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, core.ResultSize, core.Skip}, Handle: a.botTokens},
+			Out: []adminapi.BotToken{},
+			Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"},
+				core.ResultSize, core.Skip}, Handle: a.botTokens},
 	}
 }
 
@@ -87,7 +89,8 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 	}
 	for x := range s.SignIns(user) {
 		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
-		add(adminapi.SignIn{ID: string(x.SignIn), Door: x.Door, Scheme: x.Scheme, Address: x.Address, Client: x.Client, Endpoint: x.Endpoint, Node: x.Node,
+		add(adminapi.SignIn{ID: string(x.SignIn), Door: x.Door, Scheme: x.Scheme, Address: x.Address, Client: x.Client,
+			Endpoint: x.Endpoint, Node: x.Node,
 			Since: x.Since.String(), Room: cmp.Or(room, string(roomID))}, x.Expires)
 	}
 	for t := range s.AdminTokens() {
@@ -95,7 +98,8 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 			t.Description = ""
 		}
 		if t.Admin == user {
-			add(adminapi.SignIn{ID: string(t.ID), Door: event.DoorAdmin, Client: t.Description, Since: t.Issued.String()}, t.Expires)
+			add(adminapi.SignIn{ID: string(t.ID), Door: event.DoorAdmin, Client: t.Description,
+				Since: t.Issued.String()}, t.Expires)
 		}
 	}
 	slices.SortStableFunc(out, func(x, y adminapi.SignIn) int { return cmp.Compare(x.Since, y.Since) })

@@ -16,20 +16,26 @@ import (
 func (a *API) sourceRoutes() []core.Route {
 	const one = "/directories/{directory}"
 	return []core.Route{
-		{Method: "GET", Path: "/directories", Right: roles.UserRead, Summary: "LDAP directories with their last runs, by name", Out: []adminapi.Directory{}, Handle: a.listSources},
-		{Method: "GET", Path: one, Right: roles.UserRead, Summary: "One LDAP directory", Out: adminapi.Directory{}, Handle: a.getSource},
+		{Method: "GET", Path: "/directories", Right: roles.UserRead,
+			Summary: "LDAP directories with their last runs, by name", Out: []adminapi.Directory{},
+			Handle: a.listSources},
+		{Method: "GET", Path: one, Right: roles.UserRead, Summary: "One LDAP directory", Out: adminapi.Directory{},
+			Handle: a.getSource},
 		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: adminapi.DirectoryChange{},
 			Out:    adminapi.Directory{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setSource),
 			Summary: "Add or change an LDAP directory; nothing is stored unless the bind works and the base exists"},
-		{Method: "DELETE", Path: one, Right: roles.DirectoryChange, Out: adminapi.Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeSource,
+		{Method: "DELETE", Path: one, Right: roles.DirectoryChange, Out: adminapi.Removed{},
+			Params: []core.Param{core.WhatIf}, Handle: a.removeSource,
 			Summary: "Remove an LDAP directory; its accounts, groups and units stay"},
-		{Method: "POST", Path: one + "/sync", Right: roles.UserChange, Imports: true, Only: core.TheLeader, In: adminapi.SyncDirectory{}, Out: adminapi.DirectoryRun{}, Lines: true, Params: []core.Param{core.WhatIf},
+		{Method: "POST", Path: one + "/sync", Right: roles.UserChange, Imports: true, Only: core.TheLeader,
+			In: adminapi.SyncDirectory{}, Out: adminapi.DirectoryRun{}, Lines: true, Params: []core.Param{core.WhatIf},
 			Handle: core.WithBody(a.core, a.syncSource),
 			Summary: "Read an LDAP directory now, and make the pool agree; " +
 				"answers with lines of progress, then the result"},
-		{Method: "GET", Path: "/node/directories", Right: roles.UserRead, Nodes: true, Out: []adminapi.Directory{}, Summary: "What this node knows of the runs of LDAP directories",
-			Handle: core.Show(a.sourcesForNodes)},
+		{Method: "GET", Path: "/node/directories", Right: roles.UserRead, Nodes: true, Out: []adminapi.Directory{},
+			Summary: "What this node knows of the runs of LDAP directories",
+			Handle:  core.Show(a.sourcesForNodes)},
 	}
 }
 
@@ -54,8 +60,9 @@ func (a *API) sourcesForNodes() []adminapi.Directory {
 	out := []adminapi.Directory{}
 	for x := range a.Pool.State().Sources() {
 		i := &x.Info
-		d := adminapi.Directory{Directory: x.Name, URL: i.URL, BindDN: i.BindDN, Base: i.Base, CASet: i.CA != "", AddressFrom: append([]string{}, i.AddressFrom...),
-			Every: (time.Duration(i.Every) * time.Second).String(), Revision: x.Revision, State: "ok", LastRuns: runs[x.Name]}
+		d := adminapi.Directory{Directory: x.Name, URL: i.URL, BindDN: i.BindDN, Base: i.Base, CASet: i.CA != "",
+			AddressFrom: append([]string{}, i.AddressFrom...), Every: (time.Duration(i.Every) * time.Second).String(),
+			Revision: x.Revision, State: "ok", LastRuns: runs[x.Name]}
 		d.Filter = i.Filter
 		switch {
 		case d.Confirm != "":

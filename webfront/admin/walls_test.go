@@ -117,7 +117,8 @@ func TestWalls(t *testing.T) {
 	w := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, adminapi.KeyHeader, "once")
 	f.is("the wall", []any{w.Between.Name, w.Between.People, w.Between.Rooms, w.And.Rooms, w.Exempt, w.Frozen, len(w.Readers), w.Readers[0].Name, w.Readers[0].Roles},
 		`[Banking 2 1 0 ["Hall"] ["Left" "Mixed"] 1 Rob [auditor]]`)
-	if again := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, adminapi.KeyHeader, "once"); again.ID != w.ID || w.Between != trial.Between {
+	again := want[walls.Wall](f.fixture, 201, "POST", "/walls", body, adminapi.KeyHeader, "once")
+	if again.ID != w.ID || w.Between != trial.Between {
 		t.Errorf("%+v after %+v and %+v", again, w, trial)
 	}
 	room := want[objects.Room](f.fixture, 200, "GET", "/rooms/Mixed", "")
@@ -161,11 +162,14 @@ func TestWalls(t *testing.T) {
 		"[Rita crossing admin:second true wall crossing until "+time.Unix(0, int64(until)).UTC().Format(time.DateTime)+
 			" UTC, applied for by boss and approved by second: =valuation]")
 
-	if got := f.do("PATCH", "/groups/Research", `{"members":{"add":["ann"]}}`).Header().Values(adminapi.WarningHeader); len(got) != 1 || !strings.Contains(got[0], `"ann@contoso.test"`) {
-		t.Errorf("somebody has come to both sides: %q", got)
+	warnings := f.do("PATCH", "/groups/Research", `{"members":{"add":["ann"]}}`).Header().Values(adminapi.WarningHeader)
+	if len(warnings) != 1 || !strings.Contains(warnings[0], `"ann@contoso.test"`) {
+		t.Errorf("somebody has come to both sides: %q", warnings)
 	}
-	f.is("a later change", f.do("PATCH", "/groups/Research", `{"description":"x"}`).Header().Values(adminapi.WarningHeader), "[]")
-	if lost := want[adminapi.WhatIf](f.fixture, 200, "PATCH", "/walls/deals?what_if=true", `{"exempt":{"set":[]}}`).Losing; lost == nil || len(lost.Users) != 4 {
+	f.is("a later change",
+		f.do("PATCH", "/groups/Research", `{"description":"x"}`).Header().Values(adminapi.WarningHeader), "[]")
+	lost := want[adminapi.WhatIf](f.fixture, 200, "PATCH", "/walls/deals?what_if=true", `{"exempt":{"set":[]}}`).Losing
+	if lost == nil || len(lost.Users) != 4 {
 		t.Errorf("without the exemption: %+v", lost)
 	}
 	w = want[walls.Wall](f.fixture, 200, "PATCH", "/walls/deals", `{"exempt":{"remove":["Hall"]}}`)

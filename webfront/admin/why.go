@@ -18,7 +18,8 @@ import (
 )
 
 func (a *API) whyRoutes() []core.Route {
-	return []core.Route{{Method: "GET", Path: "/rooms/{room}/why", Right: roles.EligibleRead, Summary: "Why a user can, or cannot, enter a room", Out: []adminapi.Condition{},
+	return []core.Route{{Method: "GET", Path: "/rooms/{room}/why", Right: roles.EligibleRead,
+		Summary: "Why a user can, or cannot, enter a room", Out: []adminapi.Condition{},
 		Params: []core.Param{{Name: "user", Doc: "address or display name; required"}}, Handle: a.getWhy}}
 }
 
@@ -47,7 +48,8 @@ func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
 func why(s *chat.State, room *chat.Room, u *chat.User) (out []adminapi.Condition) {
 	who := cmp.Or(u.Info.DisplayName, u.URI.Address())
 	add := func(check, rule string, ok bool, chain []objects.WhoObject, format string, args ...any) {
-		out = append(out, adminapi.Condition{Check: check, Rule: rule, OK: ok, Chain: chain, Text: fmt.Sprintf(format, args...) + desk.Through(chain) + "."})
+		out = append(out, adminapi.Condition{Check: check, Rule: rule, OK: ok, Chain: chain,
+			Text: fmt.Sprintf(format, args...) + desk.Through(chain) + "."})
 	}
 	switch {
 	case u.Info.Origin.Off || u.URI.Parked():

@@ -107,7 +107,8 @@ func (c *call) receiveFile(inOneRequest bool) error {
 				return err
 			}
 			fs.Forget(k)
-			return answer.JSON(c.w, http.StatusOK, Upload{Received: size, File: &view.File{ID: f.ID, Name: name, Size: f.Size, Type: f.Type, Width: f.Width, Height: f.Height}})
+			stored := &view.File{ID: f.ID, Name: name, Size: f.Size, Type: f.Type, Width: f.Width, Height: f.Height}
+			return answer.JSON(c.w, http.StatusOK, Upload{Received: size, File: stored})
 		}
 	}
 	continues := here > 0 && offset == here
@@ -147,8 +148,9 @@ func (c *call) receiveFile(inOneRequest bool) error {
 			return err
 		}
 	}
-	return answer.JSON(c.w, http.StatusOK, Upload{Received: have, File: &view.File{ID: out.Result.File, Name: name, Size: size, Type: done.Kind.Type,
-		Width: done.Kind.Width, Height: done.Kind.Height}})
+	return answer.JSON(c.w, http.StatusOK, Upload{Received: have,
+		File: &view.File{ID: out.Result.File, Name: name, Size: size, Type: done.Kind.Type,
+			Width: done.Kind.Width, Height: done.Kind.Height}})
 }
 
 // uploadOrigin returns the id and the key by which the pool recognises a repeated upload.

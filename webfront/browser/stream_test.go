@@ -224,7 +224,8 @@ func TestListFollowsRights(t *testing.T) {
 	expect := func(what, kind string, id event.RoomID) {
 		t.Helper()
 		h.front.tick(time.Now())
-		for got := alice.want(kind); !slices.Contains(got.Gone, id) && !slices.ContainsFunc(got.Rooms, func(r view.Room) bool { return r.ID == id }); {
+		isRoom := func(r view.Room) bool { return r.ID == id }
+		for got := alice.want(kind); !slices.Contains(got.Gone, id) && !slices.ContainsFunc(got.Rooms, isRoom); {
 			t.Logf("%s: %+v", what, got)
 			got = alice.want(kind)
 		}

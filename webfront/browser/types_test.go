@@ -20,8 +20,10 @@ var pageTypes = []struct {
 	of   reflect.Type
 	name string
 }{
-	{reflect.TypeFor[view.Person](), "Person"}, {reflect.TypeFor[view.Preferences](), "Preferences"}, {reflect.TypeFor[view.Me](), "Me"}, {reflect.TypeFor[view.File](), "Shared"},
-	{reflect.TypeFor[view.Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[view.Message](), "Message"},
+	{reflect.TypeFor[view.Person](), "Person"}, {reflect.TypeFor[view.Preferences](), "Preferences"},
+	{reflect.TypeFor[view.Me](), "Me"}, {reflect.TypeFor[view.File](), "Shared"},
+	{reflect.TypeFor[view.Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"},
+	{reflect.TypeFor[view.Message](), "Message"},
 	{reflect.TypeFor[view.Reaction](), "Reaction"}, {reflect.TypeFor[view.Reactions](), "Reactions"},
 	{reflect.TypeFor[view.Replies](), "Replies"}, {reflect.TypeFor[view.FollowedThread](), "FollowedThread"},
 	{reflect.TypeFor[view.Profile](), "Profile"},

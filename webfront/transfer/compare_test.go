@@ -22,14 +22,18 @@ import (
 
 // oldMessage is posted n seconds after the year 2015 began.
 func oldMessage(n int) *exportformat.Message {
-	return &exportformat.Message{Room: oldRoom, MessageID: uint64(n), Author: "sip:yves@old.test", Text: fmt.Sprint("text ", n),
+	return &exportformat.Message{Room: oldRoom, MessageID: uint64(n), Author: "sip:yves@old.test",
+		Text:     fmt.Sprint("text ", n),
 		PostedAt: time.Date(2015, 1, 1, 0, 0, n, 0, time.UTC).Format(time.RFC3339)}
 }
 
 // piece returns a converted file with the messages first to last of one room, and more rows.
 func piece(t *testing.T, first, last int, more ...any) *bytes.Reader {
-	rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
-		&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}}
+	rows := []any{
+		&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+		&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal,
+			Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit},
+	}
 	for n := first; n <= last; n++ {
 		rows = append(rows, oldMessage(n))
 	}
@@ -44,9 +48,11 @@ func tallyOf(first, last int) exportformat.Tally {
 		fmt.Fprintf(sum, "%d %d000000000 sip:yves@old.test 0 %d\n%s\n", n, 1420070400+n, len(text), text)
 	}
 	posted := func(n int) exportformat.Posted {
-		return exportformat.Posted{MessageID: uint64(n), PostedAt: strings.Replace(oldMessage(n).PostedAt, "Z", ".000000000Z", 1), Author: "sip:yves@old.test"}
+		return exportformat.Posted{MessageID: uint64(n),
+			PostedAt: strings.Replace(oldMessage(n).PostedAt, "Z", ".000000000Z", 1), Author: "sip:yves@old.test"}
 	}
-	return exportformat.Tally{Messages: last - first + 1, First: posted(first), Last: posted(last), SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
+	return exportformat.Tally{Messages: last - first + 1, First: posted(first), Last: posted(last),
+		SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
 }
 
 // Each piece, and then the whole, is the same on both sides, also in a room where people talk.
@@ -89,8 +95,10 @@ func TestLeftOut(t *testing.T) {
 	p.Must(t, boss, &chat.RemoveMessages{Room: oldRoom, Messages: ref(1), Replace: true, Text: "no"})
 	edited := oldMessage(5)
 	edited.Text = "edited since"
-	empty := &exportformat.Note{Room: oldRoom, What: exportformat.RowMessage, Reason: "it has no text", Count: 2, LeftOut: true}
-	res, err := load(t, p, piece(t, 1, 4, edited, oldMessage(6), empty, &exportformat.Source{Room: oldRoom, Messages: 8}), false)
+	empty := &exportformat.Note{Room: oldRoom, What: exportformat.RowMessage, Reason: "it has no text", Count: 2,
+		LeftOut: true}
+	res, err := load(t, p, piece(t, 1, 4, edited, oldMessage(6), empty,
+		&exportformat.Source{Room: oldRoom, Messages: 8}), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +113,9 @@ func TestLeftOut(t *testing.T) {
 	differ(t, reasons, []string{"2 it has no text[]", "1 " + history.Removed.String() + "[1 in Desk]", "1 " + history.Replaced.String() + "[2 in Desk]", "1 " + history.Differs.String() + "[5 in Desk]"})
 
 	head := p.Log.Head()
-	if _, err := load(t, p, piece(t, 1, 7, &exportformat.Source{Room: oldRoom, Messages: 8}), false); err == nil || !strings.Contains(err.Error(), "the source has 8 messages") || p.Log.Head() != head {
+	incomplete := piece(t, 1, 7, &exportformat.Source{Room: oldRoom, Messages: 8})
+	if _, err := load(t, p, incomplete, false); err == nil ||
+		!strings.Contains(err.Error(), "the source has 8 messages") || p.Log.Head() != head {
 		t.Errorf("a converter has lost a message: %v", err)
 	}
 }
@@ -171,7 +181,8 @@ func TestWithoutTimeline(t *testing.T) {
 	to := target(admintest.New(t, ""))
 	to.Timeline = nil
 	for _, c := range []struct{ last, skipped int }{{2, 0}, {3, 2}} {
-		if res, err := importer.Import(t.Context(), piece(t, 1, c.last), to, false, func(string, int) {}); err != nil || res.Skipped != c.skipped || res.Added != c.last-c.skipped {
+		res, err := importer.Import(t.Context(), piece(t, 1, c.last), to, false, func(string, int) {})
+		if err != nil || res.Skipped != c.skipped || res.Added != c.last-c.skipped {
 			t.Errorf("%+v, %v", res, err)
 		}
 	}

@@ -203,7 +203,8 @@ func TestLargeFiles(t *testing.T) {
 	}
 
 	// Without files, the same messages can be imported by a node without a file service.
-	if res, err := bring(later(t), nil, file(export(t, from, exporter.Selection{}))); err != nil || res.Counts[exportformat.RowFile] != 0 {
+	withoutFiles := file(export(t, from, exporter.Selection{}))
+	if res, err := bring(later(t), nil, withoutFiles); err != nil || res.Counts[exportformat.RowFile] != 0 {
 		t.Errorf("%+v, %v", res, err)
 	}
 }
@@ -236,7 +237,8 @@ func TestWithdrawnFile(t *testing.T) {
 		to := later(t)
 		x := target(to)
 		x.Files = shared(t, to)
-		if _, err := importer.Import(t.Context(), file(export(t, from, exporter.Selection{Files: there, Since: since})), x, false, func(string, int) {}); err != nil {
+		archive := file(export(t, from, exporter.Selection{Files: there, Since: since}))
+		if _, err := importer.Import(t.Context(), archive, x, false, func(string, int) {}); err != nil {
 			t.Fatal(err)
 		}
 		exists, _, err := x.Files.Known(t.Context(), id)

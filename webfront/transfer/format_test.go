@@ -116,7 +116,8 @@ func file(lines []string) *bytes.Reader {
 }
 
 func target(p *admintest.Pool) importer.Target {
-	return importer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Timeline: p.Timeline, Now: p.Now, NewID: p.NewID,
+	return importer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Timeline: p.Timeline,
+		Now: p.Now, NewID: p.NewID,
 		Log: p.Log, Index: p.Index,
 		Submit: func(ctx context.Context, _ string, c chat.Command) (chat.Outcome, error) {
 			return p.Submit(ctx, chat.Request{Origin: boss, Command: c})
@@ -337,7 +338,10 @@ func TestLevels(t *testing.T) {
 	tighten(t, from)
 	to := later(t)
 	var rows int
-	for _, level := range []exportformat.Level{exportformat.Users, exportformat.Categories, exportformat.RoomDirectory, exportformat.Content} {
+	levels := []exportformat.Level{
+		exportformat.Users, exportformat.Categories, exportformat.RoomDirectory, exportformat.Content,
+	}
+	for _, level := range levels {
 		lines := export(t, from, exporter.Selection{Level: level})
 		rows += len(lines) - 2
 		if _, err := load(t, to, file(lines), false); err != nil {
@@ -358,13 +362,15 @@ func TestLevels(t *testing.T) {
 	differ(t, content(t, export(t, to, exporter.Selection{})), without)
 
 	c, _ := from.State().CategoryByName("Wall")
-	for _, l := range content(t, export(t, from, exporter.Selection{Level: exportformat.RoomDirectory, Scope: []event.CategoryID{c.ID}})) {
+	scoped := exporter.Selection{Level: exportformat.RoomDirectory, Scope: []event.CategoryID{c.ID}}
+	for _, l := range content(t, export(t, from, scoped)) {
 		if strings.Contains(l, "Lobby") {
 			t.Errorf("outside the scope: %s", l)
 		}
 	}
 	all := len(export(t, from, exporter.Selection{Level: exportformat.Content}))
-	if n := len(export(t, from, exporter.Selection{Level: exportformat.Content, Since: from.Now() - 100e9})); n >= all || n < 90 {
+	recent := exporter.Selection{Level: exportformat.Content, Since: from.Now() - 100e9}
+	if n := len(export(t, from, recent)); n >= all || n < 90 {
 		t.Errorf("since 100 s ago: %d of %d rows", n, all)
 	}
 }
@@ -574,7 +580,8 @@ func TestBrokenOff(t *testing.T) {
 			defer func() { <-slots }()
 			return submit(ctx, step, c)
 		}
-		if _, err := importer.Import(t.Context(), file(lines), tg, false, func(string, int) {}); !errors.Is(err, chat.ErrUnavailable) {
+		quiet := func(string, int) {}
+		if _, err := importer.Import(t.Context(), file(lines), tg, false, quiet); !errors.Is(err, chat.ErrUnavailable) {
 			t.Fatalf("broken off after %d commands: %v", after, err)
 		}
 		to.BeforeSubmit = nil

@@ -65,8 +65,10 @@ func TestGuest(t *testing.T) {
 			&exportformat.Group{ID: desk, Name: "as it was", Members: []event.Principal{"sip:bob@contoso.test"}},
 			&exportformat.Group{ID: groupID(1), Name: "All", Members: []event.Principal{"sip:zoe@contoso.test"}},
 			&exportformat.AddIn{ID: event.AddInID(groupID(2)), Name: "Wiki", URL: "https://old.test/"},
-			&exportformat.Category{ID: oldCategory, Name: "Closed", Allowed: []event.Principal{"*"}, Denied: []event.Principal{event.GroupPrincipal(desk)}, ChatHistory: true},
-			&exportformat.Room{ID: oldRoom, Name: "lobby", Category: oldCategory, Type: event.RoomAuditorium, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit,
+			&exportformat.Category{ID: oldCategory, Name: "Closed", Allowed: []event.Principal{"*"},
+				Denied: []event.Principal{event.GroupPrincipal(desk)}, ChatHistory: true},
+			&exportformat.Room{ID: oldRoom, Name: "lobby", Category: oldCategory, Type: event.RoomAuditorium,
+				Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit,
 				Members:    []event.Principal{"sip:bob@contoso.test", "sip:carol@contoso.test", "sip:gone@contoso.test", event.GroupPrincipal(groupID(1))},
 				Presenters: []event.Principal{"sip:alice@contoso.test", "sip:zoe@contoso.test"}},
 			&exportformat.Note{What: "reaction", Reason: "rooms cannot show it", Count: 7, LeftOut: true})

@@ -54,7 +54,8 @@ func by(author string, n int) *exportformat.Message {
 
 // wrote returns the row of somebody in the source, with the time of a message.
 func wrote(m *exportformat.Message, name string, id event.UserID, enabled bool) *exportformat.User {
-	return &exportformat.User{User: m.Author, DisplayName: name, ID: id, Enabled: enabled, FirstPosted: m.PostedAt, LastPosted: m.PostedAt}
+	return &exportformat.User{User: m.Author, DisplayName: name, ID: id, Enabled: enabled, FirstPosted: m.PostedAt,
+		LastPosted: m.PostedAt}
 }
 
 func left(m *exportformat.Message, name string, id event.UserID) *exportformat.FormerAddress {
@@ -64,7 +65,8 @@ func left(m *exportformat.Message, name string, id event.UserID) *exportformat.F
 // bring imports people and messages into a secret room, whose members are the enabled people. A second import must change nothing.
 func (f firm) bring(rows ...any) (exportformat.Result, error) {
 	f.t.Helper()
-	room := &exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit}
+	room := &exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal,
+		Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit}
 	var users, formers, messages []any
 	for _, row := range rows {
 		switch v := row.(type) {
@@ -78,13 +80,15 @@ func (f firm) bring(rows ...any) (exportformat.Result, error) {
 			messages = append(messages, v)
 		}
 	}
-	rows = slices.Concat(users, formers, []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true}, room}, messages)
+	category := &exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true}
+	rows = slices.Concat(users, formers, []any{category, room}, messages)
 	to := target(f.Pool)
 	to.Overwrite = true
 	res, err := importer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {})
 	if err == nil {
 		f.Advance(time.Second)
-		if again, err := importer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {}); err != nil || again.Events != 0 {
+		again, err := importer.Import(f.t.Context(), converted(f.t, rows...), to, false, func(string, int) {})
+		if err != nil || again.Events != 0 {
 			f.t.Errorf("the second import: %+v, %v", again, err)
 		}
 	}
@@ -182,7 +186,8 @@ func TestPiecesWithRenames(t *testing.T) {
 					if has || f.State().People().Name(directoryID(n)) == "" {
 						members = append(members, name(n))
 					}
-					rows = append(rows, &exportformat.User{User: address(fmt.Sprint("a", at[n])), ID: directoryID(n), DisplayName: name(n), Enabled: true})
+					rows = append(rows, &exportformat.User{User: address(fmt.Sprint("a", at[n])), ID: directoryID(n),
+						DisplayName: name(n), Enabled: true})
 				case last[n] != nil:
 					rows = append(rows, left(last[n], name(n), directoryID(n)))
 				}
@@ -398,14 +403,16 @@ func TestOverwrite(t *testing.T) {
 
 	before, to := content(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory})), target(f.Pool)
 	to.Overwrite = true
-	archive := rewrite(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory}), func(row map[string]any) {
+	roomDirectory := exporter.Selection{Level: exportformat.RoomDirectory}
+	archive := rewrite(t, export(t, f.Pool, roomDirectory), func(row map[string]any) {
 		if row["row"] == exportformat.RowHeader {
 			row["converted_from"], row["no_rights"] = "lyncxml", true
 		} else if row["row"] == exportformat.RowRoom {
 			delete(row, "members")
 		}
 	})
-	if res, err := importer.Import(t.Context(), archive, to, false, func(string, int) {}); err != nil || len(res.Notes) != 0 {
+	quiet := func(string, int) {}
+	if res, err := importer.Import(t.Context(), archive, to, false, quiet); err != nil || len(res.Notes) != 0 {
 		t.Errorf("%+v, %v", res, err)
 	}
 	differ(t, content(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory})), before)

@@ -59,10 +59,12 @@ func TestSavedFiles(t *testing.T) {
 			text := fmt.Sprintf(twoRows, strings.Repeat("x", size))
 			for hashed, sum := range map[string][32]byte{"before": sha256.Sum256([]byte(text)), "after": sha256.Sum256([]byte(save(text)))} {
 				for _, end := range []string{lastRow(fmt.Sprintf("%x", sum)), lastRow(fmt.Sprintf("%X", sum)) + "\n"} {
-					if rows, err := rowsOf([]byte(save(text + end))); err != nil || len(rows) != 2 || rows[0].Value.(*exportformat.User).Name != "上" {
+					rows, err := rowsOf([]byte(save(text + end)))
+					if err != nil || len(rows) != 2 || rows[0].Value.(*exportformat.User).Name != "上" {
 						t.Errorf("%s, %d bytes, hashed %s it was saved: %d rows, %v", name, size, hashed, len(rows), err)
 					}
-					if _, err := rowsOf([]byte(save(strings.Replace(text, "sip:b", "sip:c", 1) + end))); !errors.Is(err, exportformat.ErrDamaged) {
+					altered := []byte(save(strings.Replace(text, "sip:b", "sip:c", 1) + end))
+					if _, err := rowsOf(altered); !errors.Is(err, exportformat.ErrDamaged) {
 						t.Errorf("%s, %d bytes, altered: %v", name, size, err)
 					}
 				}
@@ -70,7 +72,9 @@ func TestSavedFiles(t *testing.T) {
 		}
 	}
 	text := fmt.Sprintf(twoRows, "M\xfcller")
-	if _, err := rowsOf([]byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text)))))); !errors.Is(err, exportformat.ErrDamaged) || !strings.Contains(err.Error(), "line 3") {
+	damaged := []byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text)))))
+	if _, err := rowsOf(damaged); !errors.Is(err, exportformat.ErrDamaged) ||
+		!strings.Contains(err.Error(), "line 3") {
 		t.Errorf("in a code page: %v", err)
 	}
 }
@@ -81,7 +85,8 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte(text + lastRow(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		rows, err := rowsOf(b)
-		if n, countErr := exportformat.CountRows(bytes.NewReader(b)); err == nil && countErr == nil && int(n) != len(rows) {
+		n, countErr := exportformat.CountRows(bytes.NewReader(b))
+		if err == nil && countErr == nil && int(n) != len(rows) {
 			t.Errorf("%d rows were read and %d counted", len(rows), n)
 		}
 	})

@@ -27,14 +27,16 @@ func walledPool(t *testing.T) *admintest.Pool {
 func TestImportAtAWall(t *testing.T) {
 	p, mixed := walledPool(t), event.RoomID(groupID(1))
 	room := func(id event.RoomID, name string, members ...event.Principal) *exportformat.Room {
-		return &exportformat.Room{ID: id, Name: name, Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit, Members: members}
+		return &exportformat.Room{ID: id, Name: name, Category: oldCategory, Type: event.RoomNormal,
+			Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit, Members: members}
 	}
 	message := func(room event.RoomID, n int, by event.Principal) *exportformat.Message {
 		m := oldMessage(n)
 		m.Room, m.Author = room, by
 		return m
 	}
-	rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+	rows := []any{
+		&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
 		room(oldRoom, "Desk", ann), room(mixed, "Mixed", ann, ben),
 		message(oldRoom, 1, ann), message(oldRoom, 2, ben), message(oldRoom, 3, "sip:yves@old.test"), message(mixed, 1, ann)}
 	for i, c := range []struct {
@@ -64,8 +66,11 @@ func TestImportAtAWall(t *testing.T) {
 func TestAnImportTellsOfFrozenRooms(t *testing.T) {
 	p := walledPool(t)
 	piece := func(dry bool, first int, authors ...event.Principal) string {
-		rows := []any{&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
-			&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal, Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit}}
+		rows := []any{
+			&exportformat.Category{ID: oldCategory, Name: "Old", Allowed: []event.Principal{"*"}, ChatHistory: true},
+			&exportformat.Room{ID: oldRoom, Name: "Desk", Category: oldCategory, Type: event.RoomNormal,
+				Privacy: event.PrivacyClosed, Invitations: event.InvitationsInherit},
+		}
 		for i, by := range authors {
 			m := oldMessage(first + i)
 			m.Author = by

@@ -44,8 +44,9 @@ func newSite(t *testing.T) *site {
 		t.Fatal(err)
 	}
 	pool := admintest.New(t, "")
-	api, err := admin.New(core.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now,
-		NewID: pool.NewID, Credentials: []core.Credential{{Name: "admin", SHA256: c.Admin.Credentials[0].SHA256}}})
+	api, err := admin.New(core.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler),
+		Now: pool.Now, NewID: pool.NewID,
+		Credentials: []core.Credential{{Name: "admin", SHA256: c.Admin.Credentials[0].SHA256}}})
 	if err != nil {
 		t.Fatal(err)
 	}

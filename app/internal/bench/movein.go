@@ -246,7 +246,8 @@ func killedMove(ctx context.Context, o *options, d dump) (messages int, err erro
 	}
 	export, err := exportfile.Create(exportfile.Std, io.Discard)
 	if err == nil {
-		err = api.Stream(ctx, apiclient.Get(url.Values{"level": {string(exportformat.Content)}}, "data", "export"), export.Line)
+		query := url.Values{"level": {string(exportformat.Content)}}
+		err = api.Stream(ctx, apiclient.Get(query, "data", "export"), export.Line)
 	}
 	if err != nil {
 		return 0, err

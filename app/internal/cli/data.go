@@ -154,7 +154,8 @@ func (d *dataExport) run(ctx context.Context, q url.Values) error {
 		}
 	}
 	if d.report != "" {
-		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), exportformat.Result{Counts: out.Counts}, nil); err != nil {
+		result := exportformat.Result{Counts: out.Counts}
+		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), result, nil); err != nil {
 			return err
 		}
 	}

@@ -178,7 +178,8 @@ func TestCanariesAreErased(t *testing.T) {
 
 		var up browser.Upload
 		c.send(alice, "POST", fmt.Sprintf("%s%s/files/%s?name=%s.txt&size=%d", alice.url, room, name, m("file name"), len(m("file"))), m("file"), &up)
-		alice.ask("POST", room+"/posts", browser.Post{Key: name + "1", Text: m("text") + " @" + m("mention"), Files: []view.File{*up.File}})
+		alice.ask("POST", room+"/posts", browser.Post{Key: name + "1", Text: m("text") + " @" + m("mention"),
+			Files: []view.File{*up.File}})
 		c.do(bob, &chat.Join{Rooms: []event.RoomID{made.ID}})
 		c.do(bob, &chat.Post{Room: made.ID, Story: true, Title: m("title"), Text: m("story"), RTF: `{\rtf1 ` + m("RTF") + "}",
 			Links: []event.Link{{Kind: event.LinkURL, URI: "https://x.test/" + m("link"), Name: m("link name")}}})

@@ -37,7 +37,8 @@ func TestImportedHistoryAtAllDoors(t *testing.T) {
 		w := exportformat.NewWriter(func(line []byte) error { _, err := fmt.Fprintf(&file, "%s\n", line); return err })
 		err := w.Put(&exportformat.Header{Domain: "old.test", Level: exportformat.All})
 		for _, id := range ids {
-			err = errors.Join(err, w.Put(&exportformat.Message{Room: desk.ID, MessageID: uint64(id), Author: "sip:zoe@old.test", PostedAt: year(id), Text: fmt.Sprint("word ", id)}))
+			err = errors.Join(err, w.Put(&exportformat.Message{Room: desk.ID, MessageID: uint64(id),
+				Author: "sip:zoe@old.test", PostedAt: year(id), Text: fmt.Sprint("word ", id)}))
 		}
 		if err := errors.Join(err, w.End()); err != nil {
 			t.Fatal(err)

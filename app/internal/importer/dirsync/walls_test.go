@@ -46,7 +46,8 @@ func TestRunsAtAWall(t *testing.T) {
 			s, ids := chat.NewState(), 0
 			newID := func() string { ids++; return id(9, ids) }
 			do := func(c chat.Command) {
-				if _, err := importer.Try(s, chat.Origin{By: "admin:root", Trusted: true}, c, s.At()+1, newID); err != nil {
+				origin := chat.Origin{By: "admin:root", Trusted: true}
+				if _, err := importer.Try(s, origin, c, s.At()+1, newID); err != nil {
 					t.Fatal(err)
 				}
 			}
