@@ -25,7 +25,8 @@ const (
 	filesName    = "files"
 	filesVersion = 1
 
-	// batchFileText ends a batch after so many bytes of text. Bleve needs up to 300 times as much memory for them.
+	// batchFileText ends a batch with the file that exceeds so many bytes of text. Bleve needs up to 300 times as much
+	// memory as the batch has text.
 	batchFileText = 256 << 10
 )
 

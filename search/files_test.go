@@ -5,12 +5,15 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/blevesearch/bleve/v2"
 	index_api "github.com/blevesearch/bleve_index_api"
 	zap "github.com/blevesearch/zapx/v17"
 
@@ -77,6 +80,41 @@ func TestFileDoesNotInflateTheNextBatch(t *testing.T) {
 	allocatedFor(orders.String())
 	if allocated := allocatedFor(slices.Repeat([]string{"good morning"}, 100)...); allocated > 4<<20 {
 		t.Errorf("100 short texts took %d MiB after a file", allocated>>20)
+	}
+}
+
+func TestLargeFilesGetBatchesOfTheirOwn(t *testing.T) {
+	large := strings.Repeat("filler ", batchFileText/6)
+	l := newSharing(t, large, "short", "shorter", large, large)
+	var run []event.Envelope
+	for offset := event.Offset(1); offset <= l.Head().Offset; offset++ {
+		one, err := l.Read(offset, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run = append(run, one...)
+	}
+	var batches []*bleve.Batch // that of each file
+	counting := filesKind()
+	counting.fold = func(batch *bleve.Batch, e event.Envelope) (bool, error) {
+		if e.Kind() == event.KindFileRead {
+			batches = append(batches, batch)
+		}
+		return foldFile(batch, e)
+	}
+	files, err := openIndex(filepath.Join(t.TempDir(), filesName), counting, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer files.Close()
+	if err := files.apply(run); err != nil {
+		t.Fatal(err)
+	}
+	if count := len(slices.Compact(batches)); count != 3 {
+		t.Errorf("the files came in %d batches, want 3", count)
+	}
+	if documents, err := files.b.DocCount(); err != nil || documents != 5 {
+		t.Errorf("the index has %d files, %v; want 5", documents, err)
 	}
 }
 
