@@ -37,6 +37,19 @@ func TestBareNameMeansTheAccount(t *testing.T) {
 	}
 }
 
+// Who means a script must learn that the user of a chat account has got the roles.
+func TestBareNameOfAnAccountWarns(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	for name, wantWarning := range map[string]bool{"alice": true, "alice@contoso.test": false, "monitoring": false} {
+		w := f.do("PATCH", "/admins/"+name, giveAuditor)
+		warnings := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
+		if w.Code != 200 || strings.Contains(warnings, "means the chat account") != wantWarning {
+			t.Errorf("%s: status %d, warnings %q", name, w.Code, warnings)
+		}
+	}
+}
+
 func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()

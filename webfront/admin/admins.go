@@ -137,8 +137,8 @@ func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.AdminChange) error {
-	s := a.Pool.State()
-	p, err := a.adminOrAccount(s, r.PathValue("admin"))
+	s, name := a.Pool.State(), strings.TrimSpace(r.PathValue("admin"))
+	p, err := a.adminOrAccount(s, name)
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	if err != nil {
 		return err
 	}
-	account, err := objects.Address(s, r.PathValue("admin"))
+	account, err := objects.Address(s, name)
 	if err == nil && account != p && s.AdminRoles(account) != 0 {
 		const hint = "to change the roles of the account, give its whole address"
 		if len(shown.Roles) == 0 && cmd.Roles == 0 {
@@ -156,6 +156,11 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 		}
 		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
+	}
+	if err == nil && account == p && !strings.Contains(name, "@") {
+		const warning = "%+q means the chat account %+q here, whose user gets its roles in the console; " +
+			"for an administrator without an account, such as a script, write %+q"
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, name, p.Address(), "admin:"+name))
 	}
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)
