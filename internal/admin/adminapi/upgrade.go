@@ -2,6 +2,7 @@ package adminapi
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"parley/internal/admin/upgrade"
@@ -38,10 +39,15 @@ func UpgradeObstacles(nodes []NodeStatus) []string {
 	return obstacles
 }
 
-// AwaitsUpgrade returns what a node of this release waits for in an outdated pool, or "" if there is no such node.
+// AwaitsUpgrade returns what the nodes of an outdated pool wait for once all that answer run this release, such as a
+// member that is down. Otherwise it returns "": the earlier release may still offer a way without downtime.
 func AwaitsUpgrade(nodes []NodeStatus) string {
+	isEarlier := func(n NodeStatus) bool { return n.Version != "" && !event.Knows(n.Version, event.NewestFormat) }
+	if slices.ContainsFunc(nodes, isEarlier) {
+		return ""
+	}
 	for _, n := range nodes {
-		if why := n.WhyNotReady(); why != "" && n.Version != "" && event.Knows(n.Version, event.NewestFormat) {
+		if why := n.WhyNotReady(); why != "" && n.Version != "" {
 			return fmt.Sprintf("%s has the new version, and waits: %s", n.Node, why)
 		}
 	}
