@@ -94,6 +94,9 @@ func report(targets []*target) (text string, ok bool) {
 			fmt.Fprintf(&lines, "FAIL\t%s\tin round %d\n", t.dir, t.rounds()+1)
 		case len(left) > 0:
 			fmt.Fprintf(&lines, "?   \t%s\tnot reached: %s\n", t.dir, strings.Join(left, " "))
+		case t.last == stopped:
+			fmt.Fprintf(&lines, "?   \t%s\tnot finished in round %d: %s\n", t.dir, t.rounds()+1,
+				strings.Join(t.nextBatch(), " "))
 		default:
 			fmt.Fprintf(&lines, "ok  \t%s\ttests: %d, rounds: %d\n", t.dir, len(t.tests), t.rounds())
 		}

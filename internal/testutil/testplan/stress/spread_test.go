@@ -43,6 +43,19 @@ func TestEndOfTheTimeNamesWhatWasNotReached(t *testing.T) {
 	}
 }
 
+func TestTestThatHangsInALaterRoundIsNotOK(t *testing.T) {
+	targets := []*target{{dir: "./small", tests: []string{"X"}}}
+	spread(t.Context(), targets, 1, 20, func(small *target, _ []string) outcome {
+		if small.rounds() == 1 {
+			return stopped
+		}
+		return passed
+	})
+	if text, _ := report(targets); !strings.HasPrefix(text, "?   \t./small\tnot finished in round 2: X\n") {
+		t.Errorf("the report is %q", text)
+	}
+}
+
 func TestFailureEndsOnlyItsPackage(t *testing.T) {
 	targets := newTargets()
 	var running sync.Map
