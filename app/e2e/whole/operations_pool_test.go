@@ -21,16 +21,12 @@ func passDays(w *world) {
 	days := pick(w.dice, 1, 1, 2, 3)
 	w.donef("%d days pass", days)
 	w.pool.PassDays(days)
-	if len(w.pool.Nodes) > 1 { // a leader takes the new time only when it has read the other clocks again
-		pause(w)
-	}
 }
 
 // leapAndResume lets more than a day pass at once, which pauses automatic deletion until an operator resumes it.
 func leapAndResume(w *world) {
 	w.pool.MoveClock(40 * pooltest.Day)
-	w.pool.Events(w.pool.Head())
-	pause(w)
+	w.pool.AwaitClock()
 	w.run("pool", "resume", "--force")
 }
 

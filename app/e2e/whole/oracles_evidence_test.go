@@ -130,8 +130,7 @@ func verifyProofs(w *world, complain complaint) {
 // erasedWords returns the texts that were removed, or that the audit log does not have any more, for diskscan.Find.
 func (w *world) erasedWords() map[string]string {
 	stored := w.storedMessages()
-	deletion := pooltest.Decode[struct{ Pauses []any }](w.t, w.admin().Must("GET /deletion"))
-	mayWait := w.mayBeDelayed || len(w.holds) > 0 || len(deletion.Pauses) > 0
+	mayWait := w.mayBeDelayed || len(w.holds) > 0
 	if mayWait && slices.ContainsFunc(stored.sorted(), func(text *word) bool { return text.owed }) {
 		w.result.counts["skipped: erasures of people that may be waiting"]++
 	}
@@ -228,6 +227,9 @@ func checkHealth(w *world, complain complaint) {
 			if j.State == "failing" || hasFailedLast {
 				complain("a job fails: "+j.Job, "on %s: %+v", node.ID, j)
 			}
+		}
+		if pauses := pooltest.Decode[adminapi.DeletionStatus](w.t, admin.Do("GET /deletion")).Pauses; len(pauses) > 0 {
+			complain("automatic deletion is paused", "on %s: %+v", node.ID, pauses)
 		}
 		for _, f := range pooltest.Decode[[]feed](w.t, admin.Do("GET /feeds")) {
 			if f.LastError != "" {

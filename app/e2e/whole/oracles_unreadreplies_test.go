@@ -12,7 +12,7 @@ const (
 	unreadReplyOracle = "unread replies"
 
 	threadsMiscount = "the list of threads counts other unread replies than the history has"
-	tabMiscounts    = "an open tab counts other unread replies than the history has"
+	tabMiscounts    = "an open tab counts other unread replies than the list of threads"
 	markMiscounts   = "a thread counts other unread replies than its reader has left"
 )
 
@@ -89,15 +89,11 @@ func compareUnreadRepliesWithLists(w *world, complain complaint) {
 		v := w.viewOf(p)
 		for _, listed := range v.threads {
 			unread, known := w.unreadReplies(p, listed.Followed, v.history[w.roomWithID(listed.Room)])
-			if !known {
-				continue
-			}
-			if listed.Followed.Unread != len(unread) {
+			if known && listed.Followed.Unread != len(unread) {
 				complain(threadsMiscount, "%s has %+v, and the history %v", p, listed.Followed, unread)
 			}
-			if told := toldUnreadReplies(p.tab, listed.Room, listed.Root); told != len(unread) {
-				complain(tabMiscounts, "%s is told %d for %+v, and the history has %v",
-					p, told, listed.Followed, unread)
+			if told := toldUnreadReplies(p.tab, listed.Room, listed.Root); told != listed.Followed.Unread {
+				complain(tabMiscounts, "%s is told %d for %+v", p, told, listed.Followed)
 			}
 		}
 	}

@@ -43,8 +43,19 @@ func (p *Pool) PassDays(days int) {
 	p.t.Helper()
 	for range days {
 		p.MoveClock(Day)
-		p.Events(p.Head()) // a recorded read
+		p.AwaitClock()
 	}
+}
+
+// AwaitClock adds events until one has the time of the clock. A leader takes a later time only when it has read the
+// clocks of the other nodes again.
+func (p *Pool) AwaitClock() {
+	p.t.Helper()
+	earliest := p.Now().Add(-time.Hour)
+	Until(p.t, "the audit log to follow the clock", func() bool {
+		events := p.Events(p.Head()) // a recorded read
+		return events[len(events)-1].At.After(earliest)
+	})
 }
 
 // ClockIsAhead reports whether the time of the audit log is ahead of the machine's.
