@@ -34,7 +34,7 @@ func (s *stage) annotate() (events []event.Offset) {
 }
 
 // Each adapter writes reactions and pins, and the verifier agrees, also when the emoji are erased. It misses each change of them.
-func TestReactionsAndPinsReachArchives(t *testing.T) {
+func TestGoldenReactionsAndPinsReachArchives(t *testing.T) {
 	s := newStage()
 	at := s.annotate()
 	erased := s.log()

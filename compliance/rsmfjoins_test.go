@@ -192,7 +192,7 @@ func TestRSMFWithFalsePresenceIsNotProven(t *testing.T) {
 }
 
 // Release 0.5 wrote RSMF files without joins and leaves.
-func TestEarlierRSMFIsComparedWithTheEvents(t *testing.T) {
+func TestStoredRSMFIsComparedWithTheEvents(t *testing.T) {
 	stored, err := zip.OpenReader("../cmd/parley-verify/testdata/page3-rsmf.zip")
 	noError(t, err)
 	defer stored.Close()

@@ -154,7 +154,7 @@ func readable(t *testing.T, files map[string][]byte) string {
 }
 
 // In format 0.3 each adapter has what a room saw, and the verifier misses any of it.
-func TestWhatRoomsSaw(t *testing.T) {
+func TestGoldenOfWhatRoomsSaw(t *testing.T) {
 	s := newStage()
 	s.play(true)
 	for _, k := range fileKinds {

@@ -82,6 +82,8 @@ func TestManifestKeepsTheMajority(t *testing.T) {
 }
 
 // Kubernetes refuses to change most of a StatefulSet, and the nodes' certificates contain the names.
+//
+//suite:core it reads the manifest of a release
 func TestManifestReplacesThatOfRelease06(t *testing.T) {
 	released := objectsOf(t, readFile(t, "testdata/kubernetes-0.6.yaml"))
 	current := objectsOf(t, readFile(t, "kubernetes.yaml"))

@@ -296,7 +296,10 @@ The proof has no messages. Of each event since the pool began, it tells who did 
 		t.Error(r.Findings)
 	}
 	for name, f := range dir {
-		data := bytes.ReplaceAll(f.Data, []byte("CANARY forum"), nil) // the newest report names Nora's rooms
+		data := f.Data
+		if name == "report.txt" || name == "labels" { // the newest report names Nora's rooms
+			data = bytes.ReplaceAll(data, []byte("CANARY forum"), nil)
+		}
 		if found := regexp.MustCompile(`(SECRET|CANARY) \w+`).Find(data); found != nil {
 			t.Errorf("%s has %q", name, found)
 		}

@@ -58,6 +58,12 @@ func TestScripts(t *testing.T) {
 	runScripts(t, "testdata/script")
 }
 
+// These scripts read the data of a release.
+func TestStoredScripts(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "testdata/storedscript")
+}
+
 // These scripts kill nodes of real pools, and wait for elections and recoveries.
 func TestLongScripts(t *testing.T) {
 	suite.Long(t)

@@ -24,6 +24,8 @@ import (
 	"parley/internal/export/verdict"
 )
 
+//suite:core it checks stored proofs
+
 const testdata = "../../../cmd/parley-verify/testdata/"
 
 func must[T any](value T, err error) T {
