@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -297,7 +298,7 @@ The proof has no messages. Of each event since the pool began, it tells who did 
 	}
 	for name, f := range dir {
 		data := f.Data
-		if name == "report.txt" || name == "labels" { // the newest report names Nora's rooms
+		if slices.Contains(list("report.txt", "index.html", "labels"), name) { // the newest report names Nora's rooms
 			data = bytes.ReplaceAll(data, []byte("CANARY forum"), nil)
 		}
 		if found := regexp.MustCompile(`(SECRET|CANARY) \w+`).Find(data); found != nil {
