@@ -47,6 +47,12 @@ func printRecord(w io.Writer, r *proof.Report, options proofcheck.Options) {
 		for _, name := range slices.Sorted(maps.Keys(r.Case.Options)) {
 			fmt.Fprintf(w, "option: %s=%q\n", plain.Line(name), r.Case.Options[name])
 		}
+		for _, group := range r.Case.Groups {
+			fmt.Fprintf(w, "selected group: %q, members at the export: %d\n", group.Name, group.Members)
+		}
+	}
+	for _, importer := range slices.Sorted(maps.Keys(r.Said.Imported)) {
+		fmt.Fprintf(w, "messages imported by %s: %d\n", plain.Line(string(importer)), r.Said.Imported[importer])
 	}
 	if r.Case != nil && r.Case.Page != "" { // the page has the rest
 		fmt.Fprintln(w, "the page says what the events say")

@@ -121,10 +121,11 @@ var storedZips = []struct {
 	{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: case as jsonl"}}, // RTF in each East Asian code page
 	{"page2", "page2", []string{"proven: case as csv", "or written by others in their direct conversations (1)",
 		"messages by others: 3 in direct conversations", "Who was in the selected groups",
+		`selected group: "Traders", members at the export: 1`,
 		`An earlier owner of "ann@example.com" is not included`, "Which addresses belong to one person"}},
 	{"page2-selection", "page2", []string{"proven in part: case as csv", "gap: An earlier owner"}},
 	{"page3-rsmf", "page3", []string{"case as rsmf", "Which addresses belong to one person",
-		"withheld a room with 1 message"}},
+		"withheld a room with 1 message", "messages imported by admin:root: 1"}},
 	{"page3-eml", "page3", []string{"case as eml", "14 received or read in rooms", "withheld a room with 1 message"}},
 	{"selection4", "selection4", []string{"proven: case as csv", "the server's index of its records is right",
 		"may lack the record of that search", "withheld a room with 4 messages"}},
