@@ -53,7 +53,7 @@ var plantedBugs = append([]plantedBug{
 		Is: "if st.IsGuest(user) {", Becomes: "if st.IsGuest(user) && !BUG {",
 	}},
 	{"read markers", "a message becomes read that no device has shown",
-		"post#11 post#13 post#14 mark-read#26", planted.Bug{
+		"post#11 post#13 post#14 mark-read#29", planted.Bug{
 			Name: "a read marker goes one message too far", File: "webfront/browser/marks.go",
 			Is: "change := &chat.ChangeMark{Change: chat.MarkRead,",
 			Becomes: `if BUG { in.ID++ }
