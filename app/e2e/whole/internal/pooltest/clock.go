@@ -47,10 +47,16 @@ func (p *Pool) PassDays(days int) {
 	}
 }
 
-// AwaitClock adds events until one has the time of the clock. A leader takes a later time only when it has read the
-// clocks of the other nodes again.
+// clockReadingsCount is how long a node counts what it has read from the clock of another: vouchFresh in raftnode.
+const clockReadingsCount = 4 * time.Second
+
+// AwaitClock adds events until one has the time of the clock. A cluster first has to forget its earlier readings:
+// after another move, no two of them would agree, and the pool would go back to the earliest.
 func (p *Pool) AwaitClock() {
 	p.t.Helper()
+	if len(p.Nodes) > 1 {
+		time.Sleep(clockReadingsCount)
+	}
 	earliest := p.Now().Add(-time.Hour)
 	Until(p.t, "the audit log to follow the clock", func() bool {
 		events := p.Events(p.Head()) // a recorded read
