@@ -21,7 +21,7 @@ import (
 	"parley/projections/chat"
 )
 
-//suite:cost race=280 long=120
+//suite:cost race=250 long=120
 
 func TestMailsNameRecipients(t *testing.T) {
 	f := newFirm(t)

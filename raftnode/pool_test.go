@@ -27,7 +27,7 @@ import (
 )
 
 //suite:slow it starts whole pools
-//suite:cost race=150 long=70
+//suite:cost race=300
 
 // authority makes certificates for a test.
 type authority struct {

@@ -7,7 +7,7 @@ import (
 	"parley/log/event"
 )
 
-//suite:cost long=80
+//suite:cost long=180
 //suite:core it has the rules of all rooms
 
 // EditRoles returns only entries that change, by principal. Edits apply in order.

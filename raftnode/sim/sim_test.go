@@ -11,7 +11,7 @@ import (
 
 //suite:slow it simulates whole pools
 //suite:norace a seed then takes several seconds: make soak runs 200
-//suite:cost long=180
+//suite:cost long=290
 
 // Random faults, one run for each seed.
 func TestSeeds(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 
 //suite:slow it starts a pool and the real client
 //suite:core it drives the real SIP client
-//suite:cost long=150
+//suite:cost long=120
 
 // Time limits. The machine may be busy; a wait ends as soon as its condition is true.
 const (

@@ -29,7 +29,7 @@ import (
 	"parley/webfront/admin/core"
 )
 
-//suite:cost race=170
+//suite:cost race=190
 
 const token = "parley_test-token"
 

@@ -20,7 +20,7 @@ import (
 )
 
 //suite:slow it starts pools and browsers
-//suite:cost long=1200
+//suite:cost long=1100
 
 const packages = "chromium chromium-driver"
 

@@ -21,7 +21,7 @@ import (
 )
 
 //suite:slow it compiles the program again
-//suite:cost long=250
+//suite:cost long=500
 
 // sandbox is a pool of one node, and the program that runs it.
 type sandbox struct {

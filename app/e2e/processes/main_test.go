@@ -12,7 +12,7 @@ import (
 )
 
 //suite:slow it starts pools
-//suite:cost long=320
+//suite:cost long=300
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 

@@ -27,7 +27,7 @@ import (
 
 //suite:slow it starts pools of processes
 //suite:norace the nodes are processes of their own
-//suite:cost long=280
+//suite:cost long=720
 
 var (
 	seedCount  = flag.Int("whole.seeds", 0, "how many seeds TestNewSeeds tries")

@@ -26,7 +26,7 @@ import (
 	"parley/webfront/past"
 )
 
-//suite:cost race=190
+//suite:cost race=80
 
 // talk lets two users join some rooms with one command, post and leave.
 func talk(t *testing.T, p *admintest.Pool, rooms []event.RoomID, n int) {

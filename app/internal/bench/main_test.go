@@ -20,7 +20,7 @@ import (
 
 //suite:slow it starts servers
 //suite:norace its tests measure other processes
-//suite:cost long=250
+//suite:cost long=160
 
 // TestMain makes the test binary also the child that the benches start.
 func TestMain(m *testing.M) {

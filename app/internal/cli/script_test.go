@@ -40,7 +40,7 @@ import (
 
 //suite:slow it starts the program hundreds of times
 //suite:norace its nodes are those of app/internal/node, which is tested with the detector
-//suite:cost long=200
+//suite:cost long=160
 
 func TestMain(m *testing.M) {
 	health.HostDiskIgnored = "yes"

@@ -9,7 +9,7 @@ import (
 )
 
 //suite:slow it starts whole nodes
-//suite:cost race=550 long=250
+//suite:cost race=220 long=250
 
 func TestMain(m *testing.M) {
 	backup.ScryptWorkFactor = 10

@@ -39,7 +39,7 @@ type job struct {
 }
 
 // wholeSteps are the steps of scripts/test.sh that choose their own tests.
-var wholeSteps = []job{{step: "benchmarks", cost: 150}, {step: "simulation", cost: 450}, {step: "planted", cost: 650}}
+var wholeSteps = []job{{step: "benchmarks", cost: 150}, {step: "simulation", cost: 180}, {step: "planted", cost: 340}}
 
 // rotation returns all jobs in their order.
 func (t *tree) rotation() []job {

@@ -20,7 +20,7 @@ import (
 
 //suite:slow it builds the program again, and starts processes
 //suite:norace the nodes are processes of their own
-//suite:cost long=150
+//suite:cost long=240
 
 func TestPlantedPanics(t *testing.T) {
 	suite.Long(t)

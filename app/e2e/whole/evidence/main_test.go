@@ -16,7 +16,7 @@ import (
 
 //suite:slow it starts processes
 //suite:norace the nodes are processes of their own
-//suite:cost long=180
+//suite:cost long=90
 
 func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 

@@ -22,7 +22,7 @@ import (
 
 //suite:slow it starts pools of processes
 //suite:norace the nodes are processes of their own
-//suite:cost long=300
+//suite:cost long=110
 
 var kills = flag.Int("prepared.kills", 20, "before how many of its changes a long test kills each command")
 

@@ -19,7 +19,7 @@ import (
 	"parley/webfront/admin/admintest"
 )
 
-//suite:cost race=90
+//suite:cost race=70
 
 type content = ldaptest.Content
 
