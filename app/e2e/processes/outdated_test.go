@@ -155,6 +155,7 @@ func TestUpgradeOfOneNodeOfAnOutdatedPool(t *testing.T) {
 	install(t, p.installed, "parley")
 	awaitReady := p.startAll("n1")
 	p.awaitClosed("n1", "n2 and n3")
+	contains(t, p.fails("parley", "pool", "upgrade", "status"), "`parley pool upgrade finish --server NODE`")
 	p.succeeds("parley", "pool", "upgrade", "finish", "--force", "--server", "n2") // to the previous format
 	awaitReady()
 	p.succeeds("parley", "pool", "restart", "n2", "n3")

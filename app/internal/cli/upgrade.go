@@ -145,7 +145,7 @@ func refuseOutdatedPool(ctx context.Context, c *apiclient.Client) error {
 		return err
 	}
 	isOlder := func(n adminapi.NodeStatus) bool { return !event.Knows(n.Version, event.PreviousFormat) }
-	cure := "First run `parley pool upgrade finish`"
+	cure := "First run `parley pool upgrade finish --server NODE` with a node of release " + event.PreviousFormat[1:]
 	if slices.ContainsFunc(nodes, isOlder) {
 		cure = "Make a backup with the old program, stop all nodes, and start them with the new version: " +
 			"see 'parley manual operate/upgrade-from-older-releases'"

@@ -43,7 +43,7 @@ func TestExamine(t *testing.T) {
 			f.Pool, f.Machines = adminapi.PoolInfo{Formed: true, Format: "0.6"}, nil
 			f.Nodes[0].Failing, f.Nodes[0].Problems = []string{"format"}, []string{"format: it waits"}
 			f.Nodes[1].Version, f.Nodes[2].Version = "0.7.0", "0.7.0"
-		}, "upgrade//run `parley pool upgrade finish`\nhealth/n1/it waits"},
+		}, "upgrade//Run `parley pool upgrade finish --server NODE` with a node of release 0.7\nhealth/n1/it waits"},
 		"four voters": {func(f *Facts) {
 			f.Nodes = append(f.Nodes, adminapi.NodeStatus{Node: "n4", State: adminapi.StateVoter, Version: "1.0", Ready: true})
 		}, "quorum//choose an odd number"},

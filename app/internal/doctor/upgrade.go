@@ -22,8 +22,8 @@ func tooOld(f Facts) (out findings) {
 	case waits != "":
 		out.bad("upgrade", "", "%s", waits)
 	default:
-		out.bad("upgrade", "", "the pool has data of format %s, which is too old for a rolling upgrade. If all nodes "+
-			"run release %s, run `parley pool upgrade finish`. Otherwise "+cure,
+		out.bad("upgrade", "", "the pool has data of format %s, which is too old for a rolling upgrade. Run "+
+			"`parley pool upgrade finish --server NODE` with a node of release %s. Or make a backup, "+cure,
 			f.Pool.Format, event.PreviousFormat[1:], chat.NewestFormat())
 	}
 	return out
