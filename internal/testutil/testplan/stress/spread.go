@@ -92,13 +92,16 @@ func report(targets []*target) (text string, ok bool) {
 		case t.last == failed:
 			failures++
 			fmt.Fprintf(&lines, "FAIL\t%s\tin round %d\n", t.dir, t.rounds()+1)
-		case len(left) > 0:
-			fmt.Fprintf(&lines, "?   \t%s\tnot reached: %s\n", t.dir, strings.Join(left, " "))
 		case t.last == stopped:
-			fmt.Fprintf(&lines, "?   \t%s\tnot finished in round %d: %s\n", t.dir, t.rounds()+1,
-				strings.Join(t.nextBatch(), " "))
-		default:
+			batch := t.nextBatch()
+			fmt.Fprintf(&lines, "?   \t%s\tnot finished in round %d: %s\n",
+				t.dir, t.rounds()+1, strings.Join(batch, " "))
+			left = left[min(len(batch), len(left)):]
+		case len(left) == 0:
 			fmt.Fprintf(&lines, "ok  \t%s\ttests: %d, rounds: %d\n", t.dir, len(t.tests), t.rounds())
+		}
+		if t.last != failed && len(left) > 0 {
+			fmt.Fprintf(&lines, "?   \t%s\tnot reached: %s\n", t.dir, strings.Join(left, " "))
 		}
 	}
 	fmt.Fprintf(&lines, "%d of %d tests have passed at least once. Failed packages: %d\n", all-unreached, all, failures)

@@ -36,7 +36,8 @@ func TestEndOfTheTimeNamesWhatWasNotReached(t *testing.T) {
 		}
 		return passed
 	})
-	const want = "?   \t./large\tnot reached: D E F G\nok  \t./small\ttests: 1, rounds: 1\n" +
+	const want = "?   \t./large\tnot finished in round 1: D E F\n?   \t./large\tnot reached: G\n" +
+		"ok  \t./small\ttests: 1, rounds: 1\n" +
 		"4 of 8 tests have passed at least once. Failed packages: 0\n"
 	if text, ok := report(targets); !ok || text != want {
 		t.Errorf("%v, %q; want %q", ok, text, want)
