@@ -8,7 +8,7 @@ import (
 	"parley/projections/receipts"
 )
 
-// directory returns the one name of a directory; "" is that of a feed without one.
+// directory returns the cleaned path, or "" for a feed without a directory.
 func directory(name string) string {
 	if name == "" {
 		return ""

@@ -25,8 +25,8 @@ const (
 	filesName    = "files"
 	filesVersion = 1
 
-	// batchFileText ends a batch with the file that exceeds so many bytes of text. Bleve needs up to 300 times as much
-	// memory as the batch has text.
+	// A batch ends as soon as its files have more than batchFileText bytes of text. Bleve needs up to 300 times as
+	// much memory as the batch has text.
 	batchFileText = 256 << 10
 )
 

@@ -83,7 +83,7 @@ func TestFileDoesNotInflateTheNextBatch(t *testing.T) {
 	}
 }
 
-func TestLargeFilesGetBatchesOfTheirOwn(t *testing.T) {
+func TestLargeFileEndsItsBatch(t *testing.T) {
 	large := strings.Repeat("filler ", batchFileText/6)
 	l := newSharing(t, large, "short", "shorter", large, large)
 	var run []event.Envelope

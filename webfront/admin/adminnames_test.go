@@ -37,7 +37,7 @@ func TestBareNameMeansTheAccount(t *testing.T) {
 	}
 }
 
-// Who means a script must learn that the user of a chat account has got the roles.
+// An operator who meant a script must learn that a chat account got the roles.
 func TestBareNameOfAnAccountWarns(t *testing.T) {
 	f := newFixture(t)
 	f.town()

@@ -158,7 +158,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
 	}
 	if err == nil && account == p && !strings.Contains(name, "@") {
-		const warning = "%+q means the chat account %+q here, whose user gets its roles in the console; " +
+		const warning = "%+q means the chat account %+q, so this changes what its user may do in the console; " +
 			"for an administrator without an account, such as a script, write %+q"
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, name, p.Address(), "admin:"+name))
 	}

@@ -39,8 +39,8 @@ func UpgradeObstacles(nodes []NodeStatus) []string {
 	return obstacles
 }
 
-// AwaitsUpgrade returns what the nodes of an outdated pool wait for once all that answer run this release, such as a
-// member that is down. Otherwise it returns "": the earlier release may still offer a way without downtime.
+// AwaitsUpgrade returns why the nodes of an outdated pool still wait, for example for a member that is down. It returns
+// "" while a node runs an earlier release, because that release may still offer a way without downtime.
 func AwaitsUpgrade(nodes []NodeStatus) string {
 	isEarlier := func(n NodeStatus) bool { return n.Version != "" && !event.Knows(n.Version, event.NewestFormat) }
 	if slices.ContainsFunc(nodes, isEarlier) {

@@ -63,8 +63,8 @@ type Job struct {
 	Problem func() error
 	// ProblemOf replaces Problem in a job with Subjects.
 	ProblemOf func(subject string) error
-	// Objection returns why the job must not work at present. The job counts as failing for that long, and keeps no
-	// error afterwards. It must not block, and may be nil.
+	// Objection returns why the job refuses its work at present. The job is shown as failing meanwhile, but no failure
+	// is counted or kept. Run is still called, and must refuse by itself. Objection must not block, and may be nil.
 	Objection func() error
 	// Remark returns the last failure that needs no operator, such as a dead mailbox. It is shown as the job's last
 	// error, but the job does not count as failing. It must not block, and may be nil.

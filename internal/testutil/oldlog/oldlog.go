@@ -19,7 +19,8 @@ import (
 const Format02 = "v0.2"
 
 // In returns events as a pool of a format would have stored them: without later kinds and fields, and without salt
-// before format 0.3. A PoolFormed gets that format. In changes the events that it is given.
+// before format 0.3. Fields behind pointers and in lists stay. A PoolFormed gets that format. In changes the events
+// that it is given.
 func In(format string, events []event.Draft) []event.Draft {
 	var stored []event.Draft
 	for _, e := range events {

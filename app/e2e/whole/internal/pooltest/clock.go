@@ -47,15 +47,15 @@ func (p *Pool) PassDays(days int) {
 	}
 }
 
-// clockReadingsCount is how long a node counts what it has read from the clock of another: vouchFresh in raftnode.
-const clockReadingsCount = 4 * time.Second
+// clockReadingLifetime is how long a node counts what it has read from the clock of another: vouchFresh in raftnode.
+const clockReadingLifetime = 4 * time.Second
 
-// AwaitClock adds events until one has the time of the clock. A cluster first has to forget its earlier readings:
-// after another move, no two of them would agree, and the pool would go back to the earliest.
+// AwaitClock adds events until one has the time of the clock. In a cluster, it first waits until the readings from
+// before the move have expired. Otherwise a second move leaves no majority of clocks, and the earliest clock counts.
 func (p *Pool) AwaitClock() {
 	p.t.Helper()
 	if len(p.Nodes) > 1 {
-		time.Sleep(clockReadingsCount)
+		time.Sleep(clockReadingLifetime)
 	}
 	earliest := p.Now().Add(-time.Hour)
 	Until(p.t, "the audit log to follow the clock", func() bool {
