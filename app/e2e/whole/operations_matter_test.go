@@ -59,7 +59,8 @@ func compareMattersWithExports(w *world, complain complaint) {
 		if got, want := matterText(&listed), set.String(); got != want {
 			complain("a hold has other terms or marks than it was given", "%s has %s, not %s", name, got, want)
 		}
-		const search = "GET /messages/page?result_size=500&hold=%s&filter=%s"
+		// A blocked text never reached its room, so the export of a hold on rooms lacks it.
+		const search = "GET /messages/page?result_size=500&all_texts=false&hold=%s&filter=%s"
 		hits := w.wordsIn(w.officer().Do(search, name, url.QueryEscape(set.terms)).Text, messageText)
 		if !export.OK() {
 			if len(hits) > 0 {
