@@ -72,11 +72,10 @@ func (r *textRoom) eraseAlice() (stays []string) {
 
 // checkErasure compares what `user erase` has left in the audit log and on the disks with its answer.
 func (r *textRoom) checkErasure(stays []string) {
+	// A job removes the files after their messages.
+	r.awaitErased(func(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithPerson) })
 	stored, gone := r.storedWords(), map[string]string{}
 	for _, kind := range textkinds.All() {
-		if erased := stored.isErased(kind); erased != kind.Erased.Has(textkinds.WithPerson) {
-			r.t.Errorf("%s are erased: %t, against their declaration", kind.Name, erased)
-		}
 		for _, place := range stored[kind] {
 			if !slices.Contains(stays, place.Name) {
 				r.t.Errorf("the word of %s stays in %s, which the answer does not name", kind.Name, place.Name)
