@@ -224,7 +224,8 @@ func checkHealth(w *world, complain complaint) {
 		})
 		for _, j := range pooltest.Decode[[]job](w.t, admin.Do("GET /jobs")) {
 			hasFailedLast := j.State == "waiting" && j.LastFailure.After(j.LastSuccess)
-			keepsEndedPause := j.Job == "mail" && node.Program == previousProgram() // a defect of release 0.7
+			// Release 0.7 keeps the pause of a restore as the last error, and each node lists the jobs of all.
+			keepsEndedPause := j.Job == "mail" && len(w.placesWithout(w.pool.NewestProgram())) > 0
 			if j.State == "failing" || hasFailedLast && !keepsEndedPause {
 				complain("a job fails: "+j.Job, "on %s: %+v", node.ID, j)
 			}
