@@ -86,11 +86,12 @@ func TestCommandsThroughBalancer(t *testing.T) {
 		out, _ := exec.Command(p.program, "pool", "status", "--dir", dir, "--server", server).CombinedOutput()
 		return regexp.MustCompile(`(?s)n1 .*n2 +down.*n3 +down.*no leader`).Match(out)
 	})
-	bundle := filepath.Join(t.TempDir(), "bundle.zip")
-	through("doctor --bundle " + bundle)
-	if files := unzipped(t, text(t, bundle)); !strings.Contains(files["status.json"], `"down"`) {
-		t.Errorf("the bundle lacks the status:\n%s", files["missing.txt"])
-	}
+	// For some seconds after its start or a stall, a node does not judge the others.
+	p.until("a bundle with the nodes that are down", time.Minute, func() bool {
+		bundle := filepath.Join(t.TempDir(), "bundle.zip")
+		through("doctor --bundle " + bundle)
+		return strings.Contains(unzipped(t, text(t, bundle))["status.json"], `"down"`)
+	})
 }
 
 // nodesIn returns the values of the field node in lines of JSON.
