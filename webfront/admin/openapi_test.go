@@ -159,6 +159,9 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 			if p.Values != nil {
 				schema["enum"] = p.Values
 			}
+			if p.Default != nil {
+				schema[openapi.Default] = p.Default
+			}
 			if p.Many {
 				schema = map[string]any{"type": "array", "items": schema}
 			}

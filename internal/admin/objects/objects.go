@@ -65,6 +65,8 @@ type Param struct {
 	Kind      string   // type in the schema: string (the default), boolean, integer, date-time
 	Values    []string // allowed values
 	Many      bool     // it may be repeated
+	// Default is what applies without the parameter. The console shows it. A field of a body has the tag default.
+	Default any
 
 	// Exists reports whether something has a name. If it is set, a value that is no such name may be a list of names.
 	Exists func(s *chat.State, name string) bool

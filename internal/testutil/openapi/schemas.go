@@ -17,6 +17,10 @@ import (
 // Object is a part of the document.
 type Object = map[string]any
 
+// Default is the key for what the server assumes without a parameter, or gives a new object. It is not the keyword
+// "default", because generated clients would then send the value with every request, and overwrite stored values.
+const Default = "x-default"
+
 // Schemas collects the schemas of Go types.
 type Schemas struct {
 	// Name returns the name of a struct's schema.
@@ -133,6 +137,11 @@ func (s *Schemas) addFields(t reflect.Type, properties Object) {
 			schema = Object{"allOf": []any{schema}, "description": doc}
 		} else if doc != "" {
 			schema["description"] = doc
+		}
+		if value := field.Tag.Get("default"); value != "" && schema["type"] == "boolean" {
+			schema[Default] = value == "true"
+		} else if value != "" {
+			schema[Default] = value
 		}
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		properties[name] = schema
