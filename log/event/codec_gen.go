@@ -1088,6 +1088,7 @@ func (m *ContentPolicyInfo) Code(c *wire.Coder) {
 	c.Bool(7, &m.ExactCase)
 	c.Bool(8, &m.Files)
 	wire.Str(c, 9, &m.Unreadable)
+	c.Bool(10, &m.FilesDeclined)
 }
 
 func (m *ContentPolicyRemoved) code(c *wire.Coder) {

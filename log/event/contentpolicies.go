@@ -1,5 +1,10 @@
 package event
 
+import (
+	"slices"
+	"strings"
+)
+
 // PolicyAction is what a content policy does with a text that matches.
 type PolicyAction string
 
@@ -41,6 +46,8 @@ type ContentPolicyInfo struct {
 	Files bool `wire:"8" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
 	// Unreadable counts only with Files. Empty means UnreadableAllow.
 	Unreadable UnreadableAction `wire:"9" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
+	// FilesDeclined says that somebody has chosen a policy without Files, so that nobody is reminded of them.
+	FilesDeclined bool `wire:"10" json:",omitempty" since:"v0.8" hidden:"label" siem:"send"`
 }
 
 // UnreadableAction is what a content policy does with a file whose contents the pool could not read completely.
@@ -49,9 +56,38 @@ type UnreadableAction string
 // The actions, from the weakest to the strongest.
 const (
 	UnreadableAllow UnreadableAction = "allow"
-	UnreadableFlag  UnreadableAction = "flag"
-	UnreadableBlock UnreadableAction = "block"
+	// UnreadableFlagDocuments flags all files but those that IsMedia reports.
+	UnreadableFlagDocuments UnreadableAction = "flag-documents"
+	UnreadableFlag          UnreadableAction = "flag"
+	UnreadableBlock         UnreadableAction = "block"
 )
+
+// Strength orders the actions. It is 0 for the empty one and for UnreadableAllow, and negative for an unknown one.
+func (a UnreadableAction) Strength() int {
+	if a == "" {
+		return 0
+	}
+	return slices.Index([]UnreadableAction{UnreadableAllow, UnreadableFlagDocuments, UnreadableFlag, UnreadableBlock}, a)
+}
+
+// On returns what happens to an unreadable file. It is empty if the file passes.
+func (a UnreadableAction) On(isMedia bool) PolicyAction {
+	switch {
+	case a == UnreadableBlock:
+		return ActionBlock
+	case a == UnreadableFlag, a == UnreadableFlagDocuments && !isMedia:
+		return ActionFlag
+	}
+	return ""
+}
+
+// IsMedia reports whether the type of a FileUploaded is that of a picture, a sound or a video. SVG is text, and TIFF
+// and DjVu are the formats of scanned documents, so they do not count.
+func IsMedia(mediaType string) bool {
+	class, name, _ := strings.Cut(mediaType, "/")
+	isDocument := name == "svg+xml" || name == "tiff" || name == "vnd.djvu"
+	return class == "audio" || class == "video" || class == "image" && !isDocument
+}
 
 // ContentPolicySet creates a content policy or replaces its definition. Its offset is the policy's revision.
 //

@@ -21,6 +21,10 @@ func valueSince(e Event) string {
 		if v.ForAllRooms() {
 			return Format05
 		}
+	case *ContentPolicySet:
+		if v.Info.Unreadable == UnreadableFlagDocuments {
+			return Format08
+		}
 	case *DirectorySet:
 		if len(v.Info.URLs()) > 1 {
 			return Format04

@@ -41,6 +41,7 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	found := a.Examine(nodes, machines, feeds)
 	found = append(found, a.upgradeFindings(r, nodes)...)
 	found = append(found, a.core.SubjectProblems(r)...)
+	found = append(found, a.core.WithoutFiles(r)...)
 	if core.CallerOf(r).May(roles.SupervisionRead) == nil {
 		found = append(found, a.core.ReviewSummary(r).Findings()...)
 	}

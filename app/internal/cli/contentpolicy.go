@@ -58,8 +58,8 @@ func printPolicyTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
 	a.Say("what if: %d of %s since %s would have matched; nothing was changed",
 		trial.Matched, plain.Count(trial.Messages, "message"), trial.Since)
 	if files := trial.Files; files != nil {
-		a.Say("%d of %s would have matched; unreadable: %d",
-			files.Matched, plain.Count(files.Checked, "file"), files.Unreadable)
+		a.Say("%d of %s would have matched; unreadable: %d, of which flagged or blocked: %d",
+			files.Matched, plain.Count(files.Checked, "file"), files.Unreadable, files.Objected)
 	}
 	for _, term := range trial.Terms {
 		inFiles := ""

@@ -89,7 +89,7 @@ func (a *app) feedSetCmd() *cobra.Command {
 		Example: `  parley feed set archive --adapter jsonl --option dir=/mnt/archive/chat --every 15m
   parley feed set board --adapter eml --option dir=/mnt/archive/board --room Board --kind joined,parted,posted
   parley feed set archive --option dir=/mnt/other/chat
-  parley feed set vault --adapter eml --option bucket=records --option lock=6y --option files=true`}
+  parley feed set vault --adapter eml --option bucket=records --option lock=6y`}
 	f.Add(cmd)
 	f.AddReason(cmd)
 	formats := "lyncxml, jsonl, csv, eml, smtp, actiance, external"

@@ -6,7 +6,8 @@ func complianceControls(f Facts, out *findings) {
 	if f.Compliance == nil {
 		return
 	}
-	for _, x := range slices.Concat(f.Compliance.SubjectProblems, f.Compliance.Findings()) {
+	overview := f.Compliance
+	for _, x := range slices.Concat(overview.SubjectProblems, overview.WithoutFiles, overview.Findings()) {
 		*out = append(*out, Finding{Check: x.Check, OK: x.OK, Skipped: x.Skipped, Text: x.Text})
 	}
 }

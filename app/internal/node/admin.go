@@ -131,7 +131,7 @@ func (n *Node) adminOptions() core.Options {
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
 			Mailbox: n.archives.Mailbox, MoveWarning: n.archives.MoveWarning, Holdings: n.archives.Holdings,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
-			MayRetire: func() error { return n.checkDeletion("nothing was retired") },
+			MayRetire: func() error { return n.checkDeletion("nothing was retired") }, IsDemo: n.cfg.Demo,
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Mail: n.mailSender(), Performer: n.board.Performer,

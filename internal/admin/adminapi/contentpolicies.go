@@ -15,7 +15,7 @@ type ContentPolicy struct {
 	Operators  bool          `json:"operators" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase  bool          `json:"exact_case" doc:"words and phrases match only in their own case"`
 	Files      bool          `json:"files" doc:"it also checks the contents of uploaded files"`
-	Unreadable string        `json:"unreadable" doc:"allow, flag or block: for a file that cannot be read completely"`
+	Unreadable string        `json:"unreadable" doc:"allow, flag-documents, flag or block: for a file not read completely"`
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`
@@ -25,19 +25,20 @@ type ContentPolicy struct {
 
 // ContentPolicyChange creates or changes a content policy. A field that is left out keeps its value.
 type ContentPolicyChange struct {
-	Action     *string       `json:"action,omitempty" doc:"flag, warn or block"`
-	Terms      *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
-	TermsFile  *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
-	Encoding   string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
-	Operators  *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
-	ExactCase  *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
-	Files      *bool         `json:"files,omitempty" doc:"also check the contents of uploaded files"`
-	Unreadable *string       `json:"unreadable,omitempty" doc:"with files: allow, flag or block an unreadable one"`
-	User       *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
-	Category   *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
-	Notice     *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
-	Revision   *event.Offset `json:"revision,omitempty" doc:"fail if the policy has another revision"`
-	Create     bool          `json:"create,omitempty" doc:"fail if the policy exists"`
+	Action    *string       `json:"action,omitempty" doc:"flag, warn or block"`
+	Terms     *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
+	TermsFile *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
+	Encoding  string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
+	Operators *bool         `json:"operators,omitempty" default:"true" doc:"a line may have AND, OR, NOT and NEAR/5"`
+	ExactCase *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
+	Files     *bool         `json:"files,omitempty" default:"true" doc:"also check the contents of uploaded files"`
+	User      *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
+	Category  *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
+	Notice    *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
+	Revision  *event.Offset `json:"revision,omitempty" doc:"fail if the policy has another revision"`
+	Create    bool          `json:"create,omitempty" doc:"fail if the policy exists"`
+
+	Unreadable *string `json:"unreadable,omitempty" default:"flag-documents" doc:"allow, flag-documents, flag or block"`
 }
 
 // ContentPolicyTrial says what a content policy would have matched.
@@ -60,6 +61,7 @@ type TrialOnFiles struct {
 	Checked    int `json:"checked"`
 	Matched    int `json:"matched" doc:"of these, those that contain a term"`
 	Unreadable int `json:"unreadable" doc:"of the checked files, those that were not read completely"`
+	Objected   int `json:"objected" doc:"of the unreadable files, those that the policy would flag or block"`
 }
 
 // TermHits counts the messages that contain a term.

@@ -212,6 +212,7 @@ type ComplianceOverview struct {
 	Gaps             []CategoryGap `json:"gaps" doc:"categories without an archive or a minimum retention, by name"`
 
 	SubjectProblems []Finding `json:"subject_problems" doc:"controls that no longer cover what they name"`
+	WithoutFiles    []Finding `json:"without_files" doc:"policies and feeds that skip shared files; ok: on purpose"`
 
 	ReviewSummary
 }

@@ -291,6 +291,7 @@ func (m *RecordFileRead) Code(c *wire.Coder) {
 	wire.Str(c, 9, &m.Text)
 	c.Sub(10, m.Matches.Code)
 	wire.Int(c, 11, &m.UploadedAt)
+	c.Bool(12, &m.IsMedia)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -16,6 +16,7 @@ type RecordFileRead struct {
 	Room     event.RoomID    `wire:"3"`
 	Uploader event.Principal `wire:"4"`
 	Imported bool            `wire:"5"`
+	IsMedia  bool            `wire:"12"` // see event.IsMedia; only from event.Format08 on
 	// UploadedAt tells whom the address Uploader meant. That person may have another address now.
 	UploadedAt event.Time `wire:"11"`
 	// FilesRevision is the revision of the list of files from before the sender looked the file up.

@@ -116,7 +116,7 @@ func (c Control) newOwners(s *chat.State) (gaps []string) {
 		if _, hasAccount := s.User(address); hasAccount && !s.IsCustodian(c.hold, address) {
 			gaps = append(gaps, fmt.Sprintf("%s was a custodian's address, and has a new owner who is not held; "+
 				"if it is the same person, add the address to the list with %s",
-				address.Address(), c.commandLine("set", "--user", "LIST")))
+				address.Address(), c.CommandLine("set", "--user", "LIST")))
 		}
 	}
 	return gaps
@@ -132,7 +132,7 @@ func (c Control) withoutPeople(s *chat.State) (gaps []string) {
 	if c.kind == barrier {
 		for _, side := range slices.DeleteFunc(slices.Clone(c.people), hasPeople) {
 			gaps = append(gaps, fmt.Sprintf("it keeps nobody apart, because %s has no people. Add them, or "+
-				"remove the barrier with %s", describe(s, side), c.commandLine("rm")))
+				"remove the barrier with %s", describe(s, side), c.CommandLine("rm")))
 		}
 	} else if len(c.people) > 0 && !slices.ContainsFunc(c.people, hasPeople) {
 		gaps = append(gaps, "it covers nobody, because its list includes no account. "+c.remedy("user"))

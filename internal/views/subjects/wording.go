@@ -33,16 +33,17 @@ func (c Control) describeRemoved(removed []string, option string) []string {
 
 func (c Control) remedy(option string) string {
 	if c.kind == barrier { // its sides never change
-		return "Put up another barrier with `parley wall new`, then run " + c.commandLine("rm")
+		return "Put up another barrier with `parley wall new`, then run " + c.CommandLine("rm")
 	}
 	return fmt.Sprintf("Give the whole list again with %s, or end the %s with %s",
-		c.commandLine("set", "--"+option, "LIST"), c.noun, c.commandLine("rm"))
+		c.CommandLine("set", "--"+option, "LIST"), c.noun, c.CommandLine("rm"))
 }
 
 // safeInShell matches the names that mean nothing to a shell between double quotes.
 var safeInShell = regexp.MustCompile(`^[\pL\pN][\pL\pN ._-]*$`)
 
-func (c Control) commandLine(subcommand string, options ...string) string {
+// CommandLine returns a command about the control, between backticks.
+func (c Control) CommandLine(subcommand string, options ...string) string {
 	name := "NAME"
 	if safeInShell.MatchString(c.name) {
 		name = `"` + c.name + `"`

@@ -232,6 +232,8 @@ type FeedOps struct {
 		each func(adminapi.ReplayedCut) error) error
 	// Remote asks another node for its status of the feeds.
 	Remote func(ctx context.Context, m adminapi.Member) ([]adminapi.FeedStatus, error)
+	// IsDemo says that the feed of the configuration files only shows the format, and is nobody's archive.
+	IsDemo bool
 	// Adapters are those that the node has.
 	Adapters []adminapi.FeedAdapter
 	// Locked has the receipts of feeds, and their locked buckets.

@@ -114,7 +114,7 @@ func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminap
 				Managers: &objects.ListChange{Add: []string{address}}}, &struct{}{}},
 		{"create the archive feed", http.MethodPut, []string{"feeds", feedName},
 			adminapi.FeedChange{Adapter: new("jsonl"), Create: true,
-				Options: &map[string]string{"dir": p.archiveDir, "files": "true"}}, &struct{}{}},
+				Options: &map[string]string{"dir": p.archiveDir}}, &struct{}{}},
 		{"create the password link", http.MethodPost, []string{"users", address, "password-link"}, struct{}{}, &link},
 	} {
 		request := apiclient.Request{Method: step.method, Path: step.path, Body: step.body}

@@ -13,7 +13,7 @@ const contentPolicyHelp = `A content policy checks what people write. Each line 
   off the record   a phrase
   /\d{3}-\d{4}/    an RE2 pattern
   !no guarantee    an exception, which cancels the matches that it overlaps
-  gift NEAR/5 cash a query, with --operators
+  gift NEAR/5 cash a query with operators
 
 A new policy needs an action and terms. In a change, an option that you leave out keeps its value.
 Warnings and blocks let authors guess the terms, so only flag a confidential list.`
@@ -26,12 +26,14 @@ func contentPolicies() []Verb {
 			Help: "with one term a line, or a CSV table with the column term; - reads standard input"},
 		{Name: "encoding", Value: "CODE PAGE",
 			Help: "code page of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252"},
-		{Name: "operators", Kind: Flag, Help: "let a line combine words and phrases with AND, OR, NOT and NEAR/5"},
+		{Name: "operators", Kind: Flag, Default: "true",
+			Help: "let a line combine words and phrases with AND, OR, NOT and NEAR/5"},
 		{Name: "exact-case", Kind: Flag, Help: "match words and phrases only in their own case, as for tickers"},
-		{Name: "files", Kind: Flag, Help: "also check the contents of uploaded files"},
-		{Name: "unreadable", Value: "ACTION", Values: []string{"allow", "flag", "block"},
-			Help: "with --files: what happens to a file that cannot be read completely, " +
-				"such as a picture (default allow)"},
+		{Name: "files", Kind: Flag, Default: "true", Help: "also check the contents of uploaded files"},
+		{Name: "unreadable", Value: "ACTION", Values: []string{"allow", "flag-documents", "flag", "block"},
+			Default: "flag-documents",
+			Help: "what happens to a file that cannot be read completely; " +
+				"flag-documents lets pictures, sound and video pass"},
 		{Name: "user", Kind: Words, Value: "PEOPLE",
 			Help: "check only these people, separated by commas: addresses, group:NAME or domain:NAME; \"\" for all"},
 		{Name: "category", Kind: Words, Value: "CATEGORIES",

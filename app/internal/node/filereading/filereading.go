@@ -180,6 +180,7 @@ func (w *worker) record(ctx context.Context, file *files.File, result filetext.R
 		File: file.ID, Upload: file.Offset, Room: file.Room, Uploader: file.By, UploadedAt: file.At,
 		Imported: file.Imported, Reader: filetext.Version,
 		Outcome: event.FileOutcome(result.Outcome), Text: result.Text,
+		IsMedia: event.IsMedia(file.Type) && w.Pool.State().Uses(event.Format08),
 	}
 	for range mostAttempts {
 		if err = w.submitIfUnread(ctx, command); !errors.Is(err, chat.ErrConflict) {

@@ -83,7 +83,7 @@ func weakerOptions(was, is *event.ContentPolicyInfo) (ways []string) {
 	switch {
 	case was.Files && !is.Files:
 		ways = append(ways, "files no longer checked")
-	case event.PolicyAction(is.Unreadable).Strength() < event.PolicyAction(was.Unreadable).Strength():
+	case is.Unreadable.Strength() < was.Unreadable.Strength():
 		ways = append(ways, fmt.Sprintf("%s instead of %s for unreadable files",
 			cmp.Or(is.Unreadable, event.UnreadableAllow), was.Unreadable))
 	}

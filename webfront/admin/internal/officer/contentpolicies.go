@@ -111,21 +111,17 @@ func (a *API) setContentPolicy(
 // contentPolicyCommand applies a change, except for its terms, to the present definition of a policy.
 func contentPolicyCommand(s *chat.State, name string, c *adminapi.ContentPolicyChange,
 ) (*chatcmd.SetContentPolicy, error) {
-	old, _ := s.ContentPolicy(name)
+	old, exists := s.ContentPolicy(name)
 	cmd := &chatcmd.SetContentPolicy{Name: name, Info: old.Info, Revision: old.Revision, Create: c.Create}
+	if !exists {
+		cmd.Info.Operators, cmd.Info.Files = true, true
+	}
 	objects.Set(&cmd.Revision, c.Revision)
 	objects.SetLower(&cmd.Info.Action, c.Action)
 	objects.Set(&cmd.Info.Operators, c.Operators)
 	objects.Set(&cmd.Info.ExactCase, c.ExactCase)
-	objects.Set(&cmd.Info.Files, c.Files)
-	objects.SetLower(&cmd.Info.Unreadable, c.Unreadable)
-	if cmd.Info.Unreadable == event.UnreadableAllow {
-		cmd.Info.Unreadable = ""
-	}
-	if c.Unreadable != nil && cmd.Info.Unreadable != "" && !cmd.Info.Files {
-		return nil, chat.Refuse(chat.CodeInvalid,
-			"only a policy that checks files has an action for unreadable files: add --files (files=true)").
-			InField("unreadable")
+	if err := setFileOptions(s, &cmd.Info, old.Info.Files, c); err != nil {
+		return nil, err
 	}
 	if c.Notice != nil {
 		cmd.Info.Notice = strings.Join(strings.Fields(*c.Notice), " ")
@@ -139,6 +135,32 @@ func contentPolicyCommand(s *chat.State, name string, c *adminapi.ContentPolicyC
 		slices.Sort(cmd.Info.Users)
 	}
 	return cmd, objects.InField("category", objects.SetPlaces(s, nil, nil, &cmd.Info.Categories, c.Category))
+}
+
+// setFileOptions applies what a change says about files. A policy that begins to check files flags the documents that
+// it cannot read. Release 0.7 cannot tell them from pictures, so until the upgrade is finished it flags those too.
+func setFileOptions(s *chat.State, info *event.ContentPolicyInfo, checkedFiles bool, c *adminapi.ContentPolicyChange,
+) error {
+	isUpgraded := s.Uses(event.Format08)
+	if c.Files != nil {
+		info.Files, info.FilesDeclined = *c.Files, !*c.Files && isUpgraded
+	}
+	if info.Files && !checkedFiles {
+		info.Unreadable = event.UnreadableFlag
+		if isUpgraded {
+			info.Unreadable = event.UnreadableFlagDocuments
+		}
+	}
+	objects.SetLower(&info.Unreadable, c.Unreadable)
+	if info.Unreadable == event.UnreadableAllow {
+		info.Unreadable = ""
+	}
+	if c.Unreadable != nil && info.Unreadable != "" && !info.Files {
+		return chat.Refuse(chat.CodeInvalid,
+			"only a policy that checks files has an action for unreadable files: add --files (files=true)").
+			InField("unreadable")
+	}
+	return s.CheckFormat(&event.ContentPolicySet{Info: *info})
 }
 
 // policyUser refuses a new address without an account: the person who was meant would go unchecked.

@@ -240,6 +240,9 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 			i.Kinds = append(i.Kinds, objects.Lower(k))
 		}
 	}
+	if !fd.Configured() {
+		a.IncludeFiles(i)
+	}
 	switch {
 	case c.Every != nil:
 		d, err := objects.ParseSpan("every", *c.Every)

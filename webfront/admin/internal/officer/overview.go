@@ -33,7 +33,7 @@ func (a *API) getComplianceOverview(w http.ResponseWriter, r *http.Request) erro
 	s, now := a.Pool.State(), a.Now()
 	out := adminapi.ComplianceOverview{Gaps: []adminapi.CategoryGap{}, OpenRequests: a.CountOpen(r)}
 	out.ReviewSummary = a.ReviewSummary(r)
-	out.SubjectProblems = a.SubjectProblems(r)
+	out.SubjectProblems, out.WithoutFiles = a.SubjectProblems(r), a.WithoutFiles(r)
 	_, out.ApprovalsOn = s.ApprovalRule()
 	for crossing := range s.Crossings() {
 		if crossing.ApprovedBy == "" && crossing.Until > now {
@@ -48,7 +48,7 @@ func (a *API) getComplianceOverview(w http.ResponseWriter, r *http.Request) erro
 	for range s.Walls() {
 		out.Barriers++
 	}
-	feeds := a.existingFeeds(s)
+	feeds := a.ExistingFeeds(s)
 	for c := range s.Categories() {
 		out.Categories++
 		gap := adminapi.CategoryGap{
@@ -60,19 +60,6 @@ func (a *API) getComplianceOverview(w http.ResponseWriter, r *http.Request) erro
 	}
 	slices.SortFunc(out.Gaps, func(x, y adminapi.CategoryGap) int { return strings.Compare(x.Category, y.Category) })
 	return answer.JSON(w, http.StatusOK, out)
-}
-
-// existingFeeds returns the feeds of the log and of this node's configuration file. The state also has feeds that
-// were removed, or taken out of that file.
-func (a *API) existingFeeds(s *chat.State) (out []chat.Feed) {
-	running := a.Pool.Feeds()
-	for feed := range s.Feeds() {
-		runs := slices.ContainsFunc(running, func(status adminapi.FeedStatus) bool { return status.Feed == feed.Name })
-		if feed.Configured() || runs && !feed.Removed {
-			out = append(out, feed)
-		}
-	}
-	return out
 }
 
 // archiveOf says how far some feeds archive a category. A feed that lists rooms lacks the category's future rooms.

@@ -37,6 +37,9 @@ func (a *API) tryOnFiles(ctx context.Context, s *chat.State, info *event.Content
 		trial.out.Files.Checked++
 		if file.Outcome != event.FileComplete {
 			trial.out.Files.Unreadable++
+			if info.Unreadable.On(event.IsMedia(file.Type)) != "" {
+				trial.out.Files.Objected++
+			}
 		}
 		if file.Read == 0 {
 			return nil

@@ -63,7 +63,8 @@ func (p FilePolicies) Match(lexicons *rules.Lexicons, text string) (out chatcmd.
 
 // Blocks reports whether the leader will refuse an upload, if it has the same policies.
 func (p FilePolicies) Blocks(screening *chatcmd.UploadScreening) bool {
-	found, err := p.judge(cmp.Or(screening.Outcome, event.FileWaiting), &screening.Matches)
+	const isMedia = false // it decides only whether a file is flagged
+	found, err := p.judge(cmp.Or(screening.Outcome, event.FileWaiting), isMedia, &screening.Matches)
 	return err == nil && found.action == event.ActionBlock
 }
 
@@ -80,7 +81,8 @@ func outdatedMatches() error {
 }
 
 // judge refuses matches that lack one of the policies. A file that is still waiting has no matches.
-func (p FilePolicies) judge(outcome event.FileOutcome, matches *chatcmd.FileMatches) (found fileFindings, err error) {
+func (p FilePolicies) judge(outcome event.FileOutcome, isMedia bool, matches *chatcmd.FileMatches,
+) (found fileFindings, err error) {
 	for _, policy := range p {
 		if outcome != event.FileWaiting {
 			isOwn := func(f chatcmd.PolicyFindings) bool { return f.Revision == policy.Revision }
@@ -90,8 +92,8 @@ func (p FilePolicies) judge(outcome event.FileOutcome, matches *chatcmd.FileMatc
 			}
 			found.addTerms(&policy, &matches.Policies[i])
 		}
-		if policy.Info.Unreadable != "" && outcome != event.FileComplete {
-			policy.Info.Action, found.unread = event.PolicyAction(policy.Info.Unreadable), outcome
+		if action := policy.Info.Unreadable.On(isMedia); action != "" && outcome != event.FileComplete {
+			policy.Info.Action, found.unread = action, outcome
 			found.add(&policy, chatcmd.WrittenFile, []lexicon.Match{{}}) // a match without a term
 		}
 	}

@@ -38,6 +38,7 @@ func (d Decider) SetContentPolicy(c *chatcmd.SetContentPolicy) (rules.Decision, 
 	if !info.Files || info.Unreadable == event.UnreadableAllow {
 		info.Unreadable = ""
 	}
+	info.FilesDeclined = info.FilesDeclined && !info.Files
 	var badTerms error
 	info.Terms, _, badTerms = d.Env.Lexicons.Compile(&info)
 	err := cmp.Or(
@@ -68,9 +69,9 @@ func (d Decider) checkSettings(info, old *event.ContentPolicyInfo) error {
 		return refusal.Refuse(refusal.CodeInvalid, "a content policy needs one of the actions flag, warn and block").
 			InField("action")
 	}
-	if !slices.Contains([]event.UnreadableAction{"", event.UnreadableFlag, event.UnreadableBlock}, info.Unreadable) {
-		return refusal.Refuse(refusal.CodeInvalid, "the action for unreadable files is allow, flag or block").
-			InField("unreadable")
+	if info.Unreadable.Strength() < 0 {
+		return refusal.Refuse(refusal.CodeInvalid,
+			"the action for unreadable files is allow, flag-documents, flag or block").InField("unreadable")
 	}
 	for _, id := range info.Categories {
 		if d.State.CategoryTable.Get(id) == nil && !slices.Contains(old.Categories, id) {
@@ -117,5 +118,5 @@ func sizeOf(terms []string) (bytes int) {
 func sameDefinition(a, b *event.ContentPolicyInfo) bool {
 	return a.Action == b.Action && a.Notice == b.Notice && slices.Equal(a.Terms, b.Terms) &&
 		lexicon.OptionsOf(a) == lexicon.OptionsOf(b) && a.Files == b.Files && a.Unreadable == b.Unreadable &&
-		slices.Equal(a.Users, b.Users) && slices.Equal(a.Categories, b.Categories)
+		a.FilesDeclined == b.FilesDeclined && slices.Equal(a.Users, b.Users) && slices.Equal(a.Categories, b.Categories)
 }

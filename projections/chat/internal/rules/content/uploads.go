@@ -35,7 +35,7 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 		}
 		out.Events = append(out.Events, read)
 	}
-	found, err := policies.judge(outcome, &screening.Matches)
+	found, err := policies.judge(outcome, event.IsMedia(c.Type), &screening.Matches)
 	switch {
 	case err != nil:
 		return rules.Decision{}, err
@@ -68,7 +68,7 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 		return out, err
 	}
 	uploader, _ := d.State.Author(c.Uploader, c.UploadedAt)
-	found, err := PoliciesOfFile(d.State, uploader, c.Room).judge(c.Outcome, &c.Matches)
+	found, err := PoliciesOfFile(d.State, uploader, c.Room).judge(c.Outcome, c.IsMedia, &c.Matches)
 	if err != nil {
 		return rules.Decision{}, err
 	}

@@ -1,10 +1,12 @@
 package pool
 
 import (
+	"slices"
 	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 )
 
 // ArchivingFeed is the feed that does what the compliance configuration of the pool says.
@@ -38,6 +40,7 @@ func (d Decider) archiving(change event.Event, out rules.Decision, err error) (r
 	now := d.State.Book.After(change).Archiving()
 	info, archives := ArchivingOf(&now)
 	f, exists := d.State.Feed(ArchivingFeed)
+	info.Options = append(info.Options, d.filesOptionOf(&f)...)
 	var feed rules.Decision
 	switch {
 	case archives && exists:
@@ -52,4 +55,13 @@ func (d Decider) archiving(change event.Event, out rules.Decision, err error) (r
 	}
 	out.Events = append(out.Events, feed.Events...)
 	return out, nil
+}
+
+// filesOptionOf returns the option for shared files, which a compliance configuration does not have. A new feed
+// includes them, and a stored one keeps its choice. Before Format08, a leader of release 0.7 would drop the option.
+func (d Decider) filesOptionOf(stored *state.Feed) []event.FeedOption {
+	if !stored.Configured() && d.State.Uses(event.Format08) {
+		return []event.FeedOption{{Name: "files", Value: "true"}}
+	}
+	return slices.DeleteFunc(slices.Clone(stored.Info.Options), func(o event.FeedOption) bool { return o.Name != "files" })
 }
