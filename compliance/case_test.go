@@ -533,7 +533,7 @@ func TestCaseWithoutImported(t *testing.T) {
 				return writtenBy02{a, withoutImported}, err
 			}
 			dir, key := l.export(t, &k, nil, nil, 1, w.Head())
-			relabel(t, dir, proof.FormatCase, "")
+			relabel(t, dir, "parley-case/1", "")
 			r, err := proof.Verify(dir, nil, key)
 			noError(t, err)
 			if len(r.Findings) > 0 != withoutImported {

@@ -87,7 +87,7 @@ func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
 	}
 
 	dir, key := l.exportPeriod(t, &csv.Kind, q)
-	relabel(t, dir, proof.FormatSelection4, "parley-page/4")
+	relabel(t, dir, "parley-selection/4", "parley-page/4")
 	if _, pages := withPage(t, dir, key); strings.Contains(pages, "outine") || strings.Contains(pages, "else is") {
 		t.Error("the cover of parley-page/4 must stay as version 0.6 draws it")
 	}

@@ -195,7 +195,7 @@ func (l *ledger) prove(t *testing.T, feed string, from, to event.Offset, files m
 	dir := fstest.MapFS{proof.FileProof: {Data: js}, proof.FileCheckpoint: {Data: signed}, proof.FileEntries: {Data: entries.Bytes()},
 		proof.FileTexts: {Data: texts.Bytes()}, proof.FileContext: {Data: before.Bytes()}}
 	if recipients.Len() > 0 {
-		p.Format = proof.FormatRecipients
+		p.Require(proof.FeatureRecipients)
 		dir[proof.FileProof].Data, err = p.Encode()
 		must(err)
 		dir[proof.FileRecipients] = &fstest.MapFile{Data: recipients.Bytes()}

@@ -155,7 +155,7 @@ func TestEarlierCoverAsksForTheVerifierThatItsEventsNeed(t *testing.T) {
 	l.page = true
 	for version, people := range map[string][]string{"0.3": {"ann"}, "0.6": nil} {
 		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: people}, f.Head())
-		relabel(t, dir, proof.FormatSaltedCase, "parley-page/1")
+		relabel(t, dir, "parley-case/2", "parley-page/1")
 		if _, pages := withPage(t, dir, key); !strings.Contains(pages, "version "+version+" or later") {
 			t.Errorf("the cover does not ask for version %s", version)
 		}

@@ -92,7 +92,7 @@ func TestPageOfAPoolThatLies(t *testing.T) {
 	}
 	replace := func(f *fstest.MapFile, old, to string) { f.Data = bytes.ReplaceAll(f.Data, []byte(old), []byte(to)) }
 	honest := dir[proof.FileProof].Data
-	relabel(t, dir, proof.FormatCase4, "")
+	relabel(t, dir, "parley-case/4", "")
 	refused("a case without a page", "index.html: the proof does not cover it")
 
 	dir[proof.FileProof].Data = honest

@@ -240,7 +240,7 @@ func TestVerifierNoticesUnlistedImportedConversations(t *testing.T) {
 	dir, key := aliceFromSlack(t).caseOf(&csv.Kind, compliance.Asked{First: 1, People: []string{"alice"}})
 	p, err := proof.ParseProof(dir[proof.FileProof].Data)
 	noError(t, err)
-	p.Format, p.Case.WithConversations = proof.FormatCaseWithCustodians, true
+	p.Format, p.Case.WithConversations = "parley-case/3", true
 	dir[proof.FileProof].Data, err = p.Encode()
 	noError(t, err)
 	whole(t, dir)

@@ -109,11 +109,11 @@ func TestUnsigned(t *testing.T) {
 		told        told // nil: there must be a finding
 	}{
 		{"format", "the first one, without texts", set.dir, set.key, func(u unsigned) {
-			u.Format, u.Chain = proof.FormatFiles, nil
+			u.Format, u.Chain = "parley-proof/1", nil
 			delete(u.MapFS, proof.FileContext)
 			delete(u.MapFS, proof.FileTexts)
 		}, func(r *proof.Report) bool { return !r.Said.Compared }},
-		{"format", "of a feed", inCSV, key, func(u unsigned) { u.Format, u.Case = proof.Format, nil }, nil},
+		{"format", "of a feed", inCSV, key, func(u unsigned) { u.Format, u.Case = "parley-proof/2", nil }, nil},
 		{"feed", "another", set.dir, set.key, func(u unsigned) { u.Feed = "g" }, nil},
 		{"feed", "another", inCSV, key, func(u unsigned) {
 			part := &u.Case.Parts[0]
@@ -194,7 +194,7 @@ func TestUnsigned(t *testing.T) {
 			u.Case.Newer = &proof.CaseLater{Messages: 7, First: u.Case.Until + 2, Last: u.Case.Until + 1}
 		}, nil},
 		{"case.with_conversations", "claimed in the format of 0.3", inCSV, key,
-			func(u unsigned) { u.Format, u.Case.WithConversations = proof.FormatSaltedCase, true }, nil},
+			func(u unsigned) { u.Format, u.Case.WithConversations = "parley-case/2", true }, nil},
 		{"case.with_conversations", "denied", direct, directKey,
 			func(u unsigned) { u.Case.WithConversations = false }, nil},
 		{"case.conversations", "fewer", direct, directKey,
@@ -220,7 +220,7 @@ func TestUnsigned(t *testing.T) {
 		{"case.hidden", "after the case", inRooms, roomsKey,
 			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last + 1} }, nil},
 		{"case.hidden", "in the format of 0.3", inCSV, key,
-			func(u unsigned) { u.Format, u.Case.Hidden = proof.FormatSaltedCase, []event.Offset{u.Last} }, nil},
+			func(u unsigned) { u.Format, u.Case.Hidden = "parley-case/2", []event.Offset{u.Last} }, nil},
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.without_policy_matches", "in an earlier format", inRooms, roomsKey,
@@ -276,7 +276,7 @@ func TestUnsigned(t *testing.T) {
 		{"case.culled_lists", "none", culled, culledKey, func(u unsigned) { u.Case.CulledLists = nil }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
-			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},
+			func(u unsigned) { u.Format = "parley-case/3" }, nil},
 		{"case.received.room", "none", inRooms, roomsKey, func(u unsigned) { u.Case.Received = nil }, nil},
 		{"case.received.room", "out of order", inRooms, roomsKey,
 			func(u unsigned) { slices.Reverse(u.Case.Received) }, nil},

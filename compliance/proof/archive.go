@@ -24,9 +24,11 @@ func (v *verifier) archive() error {
 	}
 	sort.Slice(r.Rooms, func(i, j int) bool { return r.Rooms[i].ID < r.Rooms[j].ID })
 	want := map[string]bool{FileProof: true, FileCheckpoint: true, FileEntries: true, FileKeys: true}
-	if v.proof.Format != FormatFiles {
+	if v.proof.Has(featureTexts) {
 		want[FileContext], want[FileTexts], want[FileTree] = true, true, v.vouched != nil
-		want[FileRecipients], want[FileIndex] = hasRecipients(v.proof.Format), v.indexed != nil
+	}
+	for _, name := range v.proof.featureFiles() {
+		want[name] = true
 	}
 	if err := v.hashLists(want); err != nil {
 		return err
@@ -68,7 +70,7 @@ func (v *verifier) archive() error {
 		if err != nil {
 			return err
 		}
-		shared := v.proof.Format != FormatFiles && strings.HasPrefix(name, SharedDir+"/") // said looks at them
+		shared := v.proof.Has(featureTexts) && strings.HasPrefix(name, SharedDir+"/") // said looks at them
 		if !d.IsDir() && !want[name] && !shared && !Litter(name) {
 			v.find(name, uncovered)
 		}

@@ -29,7 +29,7 @@ func understates(reported []event.Period, losses []verdict.Loss) bool {
 }
 
 // addCover adds the cover of a report to proof.json, with the losses that the cover names.
-func (p *Proof) addCover(r *Report) { p.cover, p.Losses = page.Format4, r.losses }
+func (p *Proof) addCover(r *Report) { p.Losses = r.losses }
 
 // signedReport returns what a verifier knows of a report before it reads the events.
 func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Report, error) {
@@ -51,7 +51,7 @@ func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Rep
 
 // knownLosses returns the losses for a report.
 func (v *verifier) knownLosses() []verdict.Loss {
-	if v.proof.cover != "" {
+	if v.proof.statesLosses() {
 		return v.proof.Losses
 	}
 	return v.losses.Losses
@@ -63,8 +63,8 @@ func (r *Report) setWall(p *Proof, report *wall.Report, losses []verdict.Loss) {
 	r.Wall.Held, r.Wall.Unsalted = report.Breaches == 0, report.Unsalted
 	r.WallReport, r.WallGaps, r.subject = string(report.Text), report.Gaps, report.Called
 	r.WallNotInForce, r.WallIndirect = report.NotInForce, report.IndirectToReview()
-	r.WallOmitsIndirect = p.Format == formatWall1 || p.Format == formatWall2
-	r.shortWall = p.Format == formatShortWall
+	r.WallOmitsIndirect = !p.Has(featureIndirectAccess)
+	r.shortWall = p.Is(KindShortBarrier)
 	r.noteReportedLosses(losses, report.Gaps)
 }
 
@@ -84,7 +84,7 @@ func (r *Report) lossSentences() (out sentences) {
 
 // correctWall makes the text of a report with a cover agree with its verdict.
 func (r *Report) correctWall(p *Proof, report *wall.Report) {
-	if p.cover != "" && understates(report.Gaps, r.losses) {
+	if p.statesLosses() && understates(report.Gaps, r.losses) {
 		report.RestateLosses(r.lossSentences())
 		r.WallReport = string(report.Text)
 	}
@@ -109,13 +109,4 @@ func coverFile(content []byte) review.File {
 		_, err := w.Write(content)
 		return err
 	}}
-}
-
-// withCover is the proof.json of a report with a cover. It names the cover's format where earlier verifiers look for
-// that of a page, so they say that they are too old, and not that the proof was altered.
-type withCover struct {
-	Proof
-	Case struct {
-		Page string `json:"page"`
-	} `json:"case"`
 }

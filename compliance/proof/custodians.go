@@ -8,8 +8,7 @@ import (
 	"parley/log/event"
 )
 
-// Custodians has the fields of a case that say more about its people than their addresses. A case that uses any of
-// them has the format FormatCaseWithCustodians or FormatSelectionWithCustodians, or a later one.
+// Custodians has the fields of a case that say more about its people than their addresses.
 type Custodians struct {
 	// WithConversations says that the case also has what others wrote in the direct conversations of its people.
 	WithConversations bool `json:"with_conversations,omitempty"`
@@ -17,7 +16,7 @@ type Custodians struct {
 	// compares the list with the log, except in a selection.
 	Conversations []event.RoomID `json:"conversations,omitempty"`
 
-	// The following fields need FormatCase4. The verifier checks them only in part.
+	// The following fields belong to the feature "received". The verifier checks them only in part.
 
 	// ImportedConversations has those of the Conversations that are rooms with imported direct messages, ascending.
 	ImportedConversations []event.RoomID `json:"imported_conversations,omitempty"`
@@ -55,17 +54,15 @@ func (c *Custodians) hasCustodians() bool {
 	return c.WithConversations || lists > 0 || c.hasReceived()
 }
 
-// hasReceived reports whether a field is set that needs FormatCase4.
+// hasReceived reports whether a field of the feature "received" is set.
 func (c *Custodians) hasReceived() bool {
 	return c.WithRooms || len(c.Received)+len(c.ImportedConversations) > 0
 }
 
-// checkCustodians returns an error if the format or the people of a case contradict its Custodians.
+// checkCustodians returns an error if the people of a case contradict its Custodians.
 func (p *Proof) checkCustodians() error {
 	c := p.Case
 	switch {
-	case !p.fitsCaseFormat():
-		return fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)
 	case c.WithConversations && len(c.People) == 0, !c.WithConversations && len(c.Conversations) > 0:
 		return fmt.Errorf("%s has direct conversations, but no people whose conversations it selects", FileProof)
 	case !slices.IsSorted(c.Conversations):

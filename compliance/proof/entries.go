@@ -235,7 +235,7 @@ func (v *verifier) parts() {
 	info := v.proof.settings()
 	set := event.Head{Envelope: event.Envelope{Event: &event.FeedSet{Feed: r.Feed, Info: info}}}
 	format := event.Format03
-	if v.proof.Format == FormatCase {
+	if !v.proof.Has(featureLinkedFiles) {
 		format = ""
 	}
 	for _, x := range c.Parts {

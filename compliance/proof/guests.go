@@ -18,9 +18,9 @@ func (v *verifier) checkGuestFile(want map[string]bool) error {
 }
 
 // checkGuestAuthor compares the list of guests with what the events say about the author of a selected message. A
-// selection lacks those events, and a case for an earlier verifier has no list.
+// selection lacks those events, and an export of an earlier release has no list.
 func (c *comparison) checkGuestAuthor(e *event.Head) {
-	if c.vouched != nil || c.show != nil || c.proof.Format != formatCase6 || e.Kind() != event.KindPosted {
+	if c.vouched != nil || c.show != nil || !c.proof.Has(featureGuests) || e.Kind() != event.KindPosted {
 		return
 	}
 	if c.guests == nil {

@@ -65,7 +65,7 @@ func ParseKeys(b []byte) (*Keys, error) {
 	if len(b) > maxKeys {
 		return nil, fmt.Errorf("%s has %d bytes; the maximum is %d", FileKeys, len(b), maxKeys)
 	}
-	if err := newer(FileKeys, b, keyFormats); err != nil {
+	if err := newerKeys(b); err != nil {
 		return nil, err
 	}
 	k := new(Keys)

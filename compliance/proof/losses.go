@@ -8,7 +8,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"hash"
 	"slices"
 	"strings"
 
@@ -96,17 +95,11 @@ func (r *Report) lossesInPeriod(all []verdict.Loss) []verdict.Loss {
 	return slices.DeleteFunc(slices.Clone(all), func(l verdict.Loss) bool { return l.Until < r.From || l.Since > r.To })
 }
 
-// signsLosses ends the name in the signature line which says that a case has the records of all its losses. It is not a
-// field of proof.json, because released verifiers refuse unknown fields, but ignore such a line.
+// signsLosses ends the name in the signature line by which an export of release 0.6 or 0.7 says that it has the record
+// of each loss in its period. Later exports have featureLosses instead.
 const signsLosses = "/losses"
 
 func lossesText(caseText []byte) []byte { return append([]byte("parley-losses-listed\n"), caseText...) }
-
-// SignLosses adds a line to the result of SignFiles. It says that the case has the record of each loss in its period,
-// even if the pool wrote that record after the period.
-func SignLosses(checkpoint, proof []byte, files map[string]hash.Hash, by note.Signer) ([]byte, error) {
-	return addSignature(checkpoint, signsLosses, lossesText(caseText(proof, files)), by)
-}
 
 func hasLossesSignature(checkpoint, caseText []byte, by note.Verifier) bool {
 	return slices.ContainsFunc(signatures(checkpoint, signsLosses, by), func(signature string) bool {

@@ -47,7 +47,6 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/page"
-	"parley/compliance/proof/internal/review"
 	"parley/internal/export/culling"
 	"parley/internal/export/guestlist"
 	"parley/internal/export/mentioned"
@@ -66,47 +65,6 @@ const (
 	FileTexts      = "texts"
 )
 
-// The format names in proof.json. This version writes FormatSalted and FormatRecipients for feeds, and the numbers from
-// 4 on for cases and selections. A proof of the first format has neither context nor texts, so it shows that the files
-// are those that were delivered, and not what they say.
-const (
-	FormatFiles = "parley-proof/1"
-	Format      = "parley-proof/2"
-	FormatCase  = "parley-case/1" // not of a feed, but of a selection that an auditor has made
-	// Proofs and cases of a pool that writes format 0.3 have labels and more bodies. Their names make earlier verifiers say that
-	// they do not know the format. This version reads them like those above.
-	FormatSalted     = "parley-proof/3"
-	FormatSaltedCase = "parley-case/2"
-	FormatSelection  = "parley-selection/1" // a case that tells nothing of other events
-	// Cases and selections that have Custodians.
-	FormatCaseWithCustodians      = "parley-case/3"
-	FormatSelectionWithCustodians = "parley-selection/2"
-	// Cases and selections with the additions of version 0.5. They may have Custodians.
-	FormatCase4      = "parley-case/4"
-	FormatSelection3 = "parley-selection/3"
-	FormatRecipients = "parley-proof/4"     // of a feed, with FileRecipients
-	FormatSelection4 = "parley-selection/4" // with FileIndex, which shows that no selected event is missing
-	// FormatCase4 and FormatSelection4 with RSMF files that have joins and leaves, or with WithoutMatches. Verifiers of
-	// version 0.5 would call such cases altered, so these names make them say that they are too old.
-	FormatCase5      = "parley-case/5"
-	FormatSelection5 = "parley-selection/5"
-)
-
-// The formats of cases and selections with the additions of version 0.7.
-const (
-	formatCase6      = "parley-case/6"
-	formatSelection6 = "parley-selection/6"
-)
-
-// formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
-const formatWall1 = "parley-wall/1"
-
-// formats are the names that this version knows.
-var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
-	formatWall1, formatWall2, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
-	FormatRecipients, FormatSelection4, formatShortWall, review.Format, FormatCase5, FormatSelection5,
-	formatCase6, formatSelection6}
-
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
 // part of a case and for each range of received messages.
 const maxProof = 64 << 20
@@ -114,6 +72,8 @@ const maxProof = 64 << 20
 // Proof is proof.json. It is checked against the checkpoint, the entries and the files.
 type Proof struct {
 	Format      string       `json:"format"`
+	Kind        Kind         `json:"kind,omitempty"`    // not in old formats; see Is
+	Features    []Feature    `json:"features,omitzero"` // not in old formats; see Has
 	Feed        string       `json:"feed"`
 	First       event.Offset `json:"first"`       // of the first file's range
 	Last        event.Offset `json:"last"`        // of the last file's range
@@ -138,7 +98,7 @@ type Proof struct {
 	// Losses touch the period of a report with a cover.
 	Losses []verdict.Loss `json:"losses,omitempty"`
 
-	cover string // the format of a report's cover; empty: it has none
+	hasOldCover bool // a report of an old format has a cover of page.Format4
 }
 
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
@@ -190,11 +150,6 @@ type Case struct {
 	Custodians
 }
 
-// IsSelection reports whether the proof is of a case that has only the selected events.
-func (p *Proof) IsSelection() bool {
-	return isSelectionFormat(p.Format)
-}
-
 // CaseLater counts messages that were posted in the time of a case and are not in it, because they were imported after it.
 type CaseLater struct {
 	Messages int        `json:"messages"`
@@ -223,9 +178,14 @@ type Since struct {
 	Consistency []tlog.Hash `json:"consistency"`
 }
 
-// Encode returns the one valid encoding. Empty lists are [], not null.
+// Encode returns the one valid encoding. It lists the features that the fields need. Empty lists are [], not null.
 func (p *Proof) Encode() ([]byte, error) {
 	x := *p
+	if p.Format == Format {
+		x.Features = p.requiredFeatures()
+	} else {
+		x.Kind, x.Features = "", nil
+	}
 	x.Frontier, x.Consistency = append([]tlog.Hash{}, p.Frontier...), append([]tlog.Hash{}, p.Consistency...)
 	if s := p.Since; s != nil {
 		x.Since = &Since{s.Size, append([]tlog.Hash{}, s.Consistency...)}
@@ -236,9 +196,9 @@ func (p *Proof) Encode() ([]byte, error) {
 		x.Case = &c
 	}
 	var fields any = x
-	if p.cover != "" {
-		covered := withCover{Proof: x}
-		covered.Case.Page = p.cover
+	if p.hasOldCover {
+		covered := withOldCover{Proof: x}
+		covered.Case.Page = page.Format4
 		fields = covered
 	}
 	b, err := json.MarshalIndent(fields, "", "  ")
@@ -253,7 +213,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	if len(b) > maxProof {
 		return nil, fmt.Errorf("%s has %d bytes; the maximum is %d", FileProof, len(b), maxProof)
 	}
-	if err := newer(FileProof, b, formats); err != nil {
+	if err := newerProof(b); err != nil {
 		return nil, err
 	}
 	p := new(Proof)
@@ -262,34 +222,25 @@ func ParseProof(b []byte) (*Proof, error) {
 	if err := d.Decode(p); err != nil {
 		return nil, fmt.Errorf("%s: %w", FileProof, jsonerror.Reword(err))
 	}
-	if !slices.Contains(formats, p.Format) {
-		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileProof, p.Format, formats)
+	if _, isKnown := signedFilesOfKinds[p.kind()]; !isKnown {
+		return nil, fmt.Errorf("%s has the format %q and the kind %q, which no version of parley writes",
+			FileProof, p.Format, p.Kind)
 	}
-	isCase := p.IsSelection() || p.hasFormat06() ||
-		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians, FormatCase4}, p.Format)
-	isWall := slices.Contains([]string{formatWall, formatWall1, formatWall2, formatShortWall}, p.Format)
-	isWholeWall := isWall && p.Format != formatShortWall
-	isSupervision := p.Format == review.Format
-	isReport := isWall || isSupervision
-	if isReport && p.Case != nil && p.Case.Page == page.Format4 {
-		p.cover, p.Case = p.Case.Page, nil
+	isCase, isReport := p.Is(exportKinds...), p.Is(reportKinds...)
+	if isReport && p.Format != Format && p.Case != nil && p.Case.Page == page.Format4 {
+		p.hasOldCover, p.Case = true, nil
 	}
-	if (p.Format == FormatFiles || isReport) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" ||
-		isCase != (p.Case != nil) || isSupervision != (p.Supervision != nil) ||
-		!isWall && len(p.Corrections) > 0 || p.cover == "" && len(p.Losses) > 0 ||
-		isWall != (p.Wall != nil) || isWall && (p.Feed != wallFeed || p.Last != p.End) ||
-		isWholeWall && (p.First != 1 || len(p.Frontier) > 0) {
-		return nil, fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)
+	if !p.hasFieldsOfKind() {
+		return nil, p.wrongFields()
+	}
+	if err := p.checkFeatures(); err != nil {
+		return nil, err
 	}
 	if again, err := p.Encode(); err != nil || !bytes.Equal(again, b) || p.First == 1 && p.Chain != nil && *p.Chain != (tlog.Hash{}) {
 		return nil, fmt.Errorf("%s was changed after it was written", FileProof)
 	}
 	if p.Case != nil && (p.Feed != CaseName || !slices.Contains(CaseAdapters, p.Adapter)) {
 		return nil, fmt.Errorf("%s names the feed %q and the format %q; a case has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
-	}
-	if p.Case != nil && p.Case.Page != "" && !slices.Contains(pageFormats, p.Case.Page) {
-		return nil, fmt.Errorf("%s has a page of the format %q, but this program supports %q",
-			FileProof, p.Case.Page, pageFormats)
 	}
 	if p.Case != nil {
 		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden(),
@@ -311,6 +262,27 @@ func ParseProof(b []byte) (*Proof, error) {
 		return nil, fmt.Errorf("%s: the events %d to %d cannot have their receipt at event %d in a log of %d events", FileProof, p.First, p.Last, p.End, p.Size)
 	}
 	return p, nil
+}
+
+// hasFieldsOfKind reports whether a proof has the fields that its kind needs, and none of another kind.
+func (p *Proof) hasFieldsOfKind() bool {
+	isBarrier := p.Is(barrierKinds...)
+	switch {
+	case p.Has(featureTexts) != (p.Chain != nil), p.Chain == nil && p.Adapter != "":
+	case p.Is(exportKinds...) != (p.Case != nil), p.Is(KindSupervision) != (p.Supervision != nil):
+	case isBarrier != (p.Wall != nil), !isBarrier && len(p.Corrections) > 0:
+	case isBarrier && (p.Feed != wallFeed || p.Last != p.End):
+	case p.Is(KindBarrier) && (p.First != 1 || len(p.Frontier) > 0):
+	case len(p.Losses) > 0 && !p.statesLosses():
+	default:
+		return true
+	}
+	return false
+}
+
+// statesLosses reports whether the proof is of a report whose field Losses is complete.
+func (p *Proof) statesLosses() bool {
+	return p.hasOldCover || p.Is(reportKinds...) && p.Has(featureLosses)
 }
 
 // Source is the log that is proven.
@@ -349,8 +321,8 @@ func (p *Proof) addChain(src Source) error {
 // for the first event. to may be 0 for receipt, the last event that the feed has delivered. The range is extended to
 // whole files. since is the size of an earlier checkpoint that the proof must continue, or 0.
 //
-// The caller sets Adapter for a feed in the configuration of the nodes, and FormatRecipients if the proof has that
-// file. Prove reads the events from the first one of the range to its last receipt, and keeps none in memory.
+// The caller sets Adapter for a feed in the configuration of the nodes, and requires FeatureRecipients if the proof has
+// that file. Prove reads the events from the first one of the range to its last receipt, and keeps none in memory.
 func Prove(ctx context.Context, src Source, feed string, from, to, receipt event.Offset, size, since int64) (*Proof, error) {
 	all := to == 0 // then a receipt after the checkpoint does not count
 	switch {
@@ -361,7 +333,8 @@ func Prove(ctx context.Context, src Source, feed string, from, to, receipt event
 	case all:
 		to = receipt
 	}
-	p := &Proof{Format: FormatSalted, Feed: feed, Size: size}
+	p := newProof(KindFeed)
+	p.Feed, p.Size = feed, size
 	for e, err := range events(ctx, src, max(from, 1), event.Offset(size)) {
 		if err != nil {
 			return nil, err
@@ -389,9 +362,9 @@ func Prove(ctx context.Context, src Source, feed string, from, to, receipt event
 // ProveCase returns the proof for a finished case with the events first..last, under a checkpoint of a size. since is
 // as in Prove.
 func ProveCase(ctx context.Context, src Source, c *Case, adapter string, first, last event.Offset, size, since int64) (*Proof, error) {
-	p := &Proof{Feed: CaseName, First: first, Last: last, End: min(last+1, event.Offset(size)), Size: size,
-		Adapter: adapter, Case: c}
-	p.Format = p.newestFormat(FormatCase4, FormatCase5, formatCase6)
+	p := &Proof{Format: Format, Kind: KindExport, Feed: CaseName, First: first, Last: last,
+		End: min(last+1, event.Offset(size)), Size: size, Adapter: adapter, Case: c}
+	p.Features = p.requiredFeatures()
 	if err := p.place(ctx, src, since); err != nil {
 		return nil, err
 	}
@@ -480,6 +453,11 @@ func WriteRecord(w io.Writer, at event.Time, stored []byte) error {
 	}
 	_, err := w.Write(stored)
 	return err
+}
+
+// numberedEvents describes a file in the form of the entries of a selection, for its method records.
+func numberedEvents(first, last event.Offset) *Proof {
+	return &Proof{Format: Format, Kind: KindSelection, First: first, Last: last}
 }
 
 // records yields the events of the file entries.

@@ -161,7 +161,7 @@ func (w *world) prove(from, to, receipt event.Offset, since int64) fstest.MapFS 
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	p.Format, p.Chain = proof.FormatFiles, nil
+	p.Format, p.Chain = "parley-proof/1", nil
 	js, err := p.Encode()
 	if err != nil {
 		w.t.Fatal(err)
@@ -376,8 +376,8 @@ func TestWrongTypesAreNamedAsInJSON(t *testing.T) {
 func TestNull(t *testing.T) {
 	chain := new(tlog.Hash)
 	for _, p := range []proof.Proof{
-		{Format: proof.Format, Feed: "f", First: 1, Last: 1, End: 2, Size: 2, Since: &proof.Since{Size: 2}, Chain: chain},
-		{Format: proof.FormatCase, Feed: proof.CaseName, First: 1, Last: 2, End: 2, Size: 2, Adapter: "csv", Chain: chain, Case: new(proof.Case)},
+		{Format: "parley-proof/2", Feed: "f", First: 1, Last: 1, End: 2, Size: 2, Since: &proof.Since{Size: 2}, Chain: chain},
+		{Format: "parley-case/1", Feed: proof.CaseName, First: 1, Last: 2, End: 2, Size: 2, Adapter: "csv", Chain: chain, Case: new(proof.Case)},
 	} {
 		b, err := p.Encode()
 		if err != nil {

@@ -27,12 +27,6 @@ type Addressed struct {
 	Missing     int // links to files whose contents the pool has lost
 }
 
-// hasRecipients reports whether a format can have FileRecipients.
-func hasRecipients(format string) bool {
-	return format == FormatRecipients || format == FormatCase4 || format == FormatSelection3 ||
-		format == FormatCase5 || format == formatCase6 || isIndexedFormat(format)
-}
-
 // settings returns the adapter of a case with its options and rooms.
 func (p *Proof) settings() event.FeedInfo {
 	info := event.FeedInfo{Adapter: p.Adapter, Rooms: p.Case.Rooms}

@@ -166,7 +166,7 @@ func TimeOf(dir fs.FS, r *Report, o event.Offset) (at event.Time, err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	p := &Proof{First: r.First, Last: r.Last}
 	if r.Selection != nil {
-		p.Format = FormatSelection
+		p = numberedEvents(r.First, r.Last)
 	}
 	for e, err := range p.records(bufio.NewReaderSize(f, 1<<20)) {
 		if err != nil || e.Offset == o {

@@ -28,7 +28,7 @@ func (v *verifier) compareDays() error {
 		names = append(names, listed...)
 	}
 	check := contents.NewDayCheck(v.dir, names, v.proof.Case.ImportedDirect, v.proof.Case.Restored)
-	check.Hidden, check.Joins = v.proof.Case.Hidden, v.proof.hasFormat06()
+	check.Hidden, check.Joins = v.proof.Case.Hidden, v.proof.Has(featureRSMFJoins)
 	for visit := check.Measure; ; visit = check.Add {
 		if err := v.readAgain(visit); err != nil {
 			return err

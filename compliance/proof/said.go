@@ -416,7 +416,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		}
 		c.names.follow(e, known)
 	}
-	if hasRecipients(c.proof.Format) {
+	if c.proof.Has(FeatureRecipients) {
 		c.crosscheck.Follow(e, true)
 	}
 	if sealed {

@@ -209,9 +209,9 @@ type subtree struct {
 
 // ProveSelection returns proof.json for a finished selection from the events first..last, under a checkpoint of a size.
 func ProveSelection(src Source, c *Case, adapter string, first, last event.Offset, size int64) (*Proof, error) {
-	p := &Proof{Feed: CaseName, First: first, Last: last, End: last, Size: size, Adapter: adapter,
-		Chain: new(tlog.Hash), Case: c}
-	p.Format = p.newestFormat(FormatSelection4, FormatSelection5, formatSelection6)
+	p := &Proof{Format: Format, Kind: KindSelection, Feed: CaseName, First: first, Last: last, End: last, Size: size,
+		Adapter: adapter, Chain: new(tlog.Hash), Case: c}
+	p.Features = p.requiredFeatures()
 	return p, p.noteClock(src)
 }
 

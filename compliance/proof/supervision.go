@@ -116,12 +116,12 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	if report.Complete != v.proof.Supervision.Complete {
 		v.find(FileProof, "does not say what the events say")
 	}
-	if v.proof.cover != "" {
+	if v.proof.statesLosses() {
 		result := *v.report
 		result.setSupervision(report, v.knownLosses())
 		result.coverSupervision(report)
 	}
-	names := append([]string{FileProof, FileCheckpoint, FileKeys}, supervisionEvidence...)
+	names := append([]string{FileProof, FileCheckpoint, FileKeys}, v.proof.signedFiles()...)
 	for _, file := range report.Files {
 		names = append(names, file.Name)
 		if err := v.compareFile(file); err != nil {
@@ -166,7 +166,7 @@ type supervisionReplay struct {
 
 func (r *supervisionReplay) read(entries, tree io.Reader) error {
 	checkpoint := r.verifier.report.Checkpoint
-	numbered := &Proof{Format: FormatSelection, First: 1, Last: event.Offset(checkpoint.Size)}
+	numbered := numberedEvents(1, event.Offset(checkpoint.Size))
 	next, stop := iter.Pull2(numbered.records(entries))
 	defer stop()
 	var fault error

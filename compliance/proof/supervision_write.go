@@ -47,8 +47,9 @@ func WriteSupervision(ctx context.Context, src *SupervisionSource, id event.Supe
 	out func(name string, piece []byte) error,
 ) error {
 	w := &supervisionWriter{SupervisionSource: src, ctx: ctx, out: out, hashes: map[string]hash.Hash{}}
-	w.proof = &Proof{Format: review.Format, Feed: supervisionFeed, Size: src.Size,
-		Supervision: &Supervision{ID: id, Since: period.Since, Until: period.Until}}
+	w.proof = newProof(KindSupervision)
+	w.proof.Feed, w.proof.Size = supervisionFeed, src.Size
+	w.proof.Supervision = &Supervision{ID: id, Since: period.Since, Until: period.Until}
 	if err := w.selectEvents(); err != nil {
 		return err
 	}

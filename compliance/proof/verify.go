@@ -74,7 +74,7 @@ type verifier struct {
 	losses     verdict.LossFinder
 	orders     verdict.Orders
 
-	listsLosses bool // the case has the signature of SignLosses
+	listsLosses bool // the export has the record of each loss in its period
 
 	hasAlteredList bool // one of culling.Files is missing, or lacks its signed hash
 
@@ -201,7 +201,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	if p.Wall != nil {
 		return v.wall(lines(signed), lines(b), since)
 	}
-	if p.Format != FormatFiles {
+	if p.Has(featureTexts) {
 		if ok, err := context(); !ok {
 			return err
 		}
@@ -230,7 +230,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 		}
 		v.parts()
 	}
-	if err := v.archive(); err != nil || p.Format == FormatFiles || len(v.deliveries) == 0 {
+	if err := v.archive(); err != nil || !p.Has(featureTexts) || len(v.deliveries) == 0 {
 		return err
 	}
 	sound := len(r.Findings) == 0

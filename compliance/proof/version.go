@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/log/event"
 )
@@ -14,41 +17,69 @@ import (
 // ErrTooOld says that a later version of parley has written what is checked. It is no sign of an alteration.
 var ErrTooOld = errors.New("this program is too old to check that; use a newer parley-verify")
 
-// formatName matches the names of formats, also those of later versions.
-var formatName = regexp.MustCompile(`^parley-[a-z]{1,20}/[1-9][0-9]{0,8}$`)
+// What the names of formats, kinds and features look like, also in later versions.
+var (
+	formatName  = regexp.MustCompile(`^parley-[a-z]{1,20}/[1-9][0-9]{0,8}$`)
+	featureName = regexp.MustCompile(`^[\w./-]{1,64}$`)
+)
 
-// formatOf returns the field format of a file of JSON, whatever other fields it has; "" if there is none.
-func formatOf(b []byte) string {
-	var v struct {
-		Format string `json:"format"`
+// headOf returns the format, the kind and the features in a file of JSON, whatever other fields it has.
+func headOf(b []byte) *Proof {
+	var head struct {
+		Format   string
+		Kind     Kind
+		Features []Feature
 	}
-	if json.Unmarshal(b, &v) != nil {
-		return ""
-	}
-	return v.Format
+	_ = json.Unmarshal(b, &head) // a field that cannot be read stays empty, and the full check of the file reports it
+	return &Proof{Format: head.Format, Kind: head.Kind, Features: head.Features}
 }
 
-// newer returns ErrTooOld if a file has a format of parley that is not among the known ones.
-func newer(name string, b []byte, known []string) error {
-	if f := formatOf(b); formatName.MatchString(f) && !slices.Contains(known, f) {
-		return fmt.Errorf("%s has the format %q: %w", name, f, ErrTooOld)
-	}
-	var v struct{ Case struct{ Page string } }
-	if json.Unmarshal(b, &v) == nil && formatName.MatchString(v.Case.Page) &&
-		!slices.Contains(pageFormats, v.Case.Page) {
-		return fmt.Errorf("%s has a page of the format %q: %w", name, v.Case.Page, ErrTooOld)
+// newerFormat returns ErrTooOld if a file has a format of parley that is not among the known ones.
+func newerFormat(name, format string, known []string) error {
+	if formatName.MatchString(format) && !slices.Contains(known, format) {
+		return fmt.Errorf("%s has the format %q: %w", name, format, ErrTooOld)
 	}
 	return nil
 }
 
-// versions reads the names of the formats before all else, because a later version may change any other file. If it returns
-// false there is a finding or an error.
+// newerKeys returns ErrTooOld if a later version has written keys.json.
+func newerKeys(b []byte) error { return newerFormat(FileKeys, headOf(b).Format, keyFormats) }
+
+// newerProof returns ErrTooOld if proof.json has a format, a kind or features that this version does not know.
+func newerProof(b []byte) error {
+	p := headOf(b)
+	if p.Format != Format {
+		var v struct{ Case struct{ Page string } }
+		if json.Unmarshal(b, &v) == nil && formatName.MatchString(v.Case.Page) &&
+			!slices.Contains(pageFormats, v.Case.Page) {
+			return fmt.Errorf("%s has a page of the format %q: %w", FileProof, v.Case.Page, ErrTooOld)
+		}
+		return newerFormat(FileProof, p.Format, slices.Collect(maps.Keys(oldFormats)))
+	}
+	if _, isKnown := signedFilesOfKinds[p.Kind]; !isKnown && featureName.MatchString(string(p.Kind)) {
+		return fmt.Errorf("%s is of the kind %q: %w", FileProof, p.Kind, ErrTooOld)
+	}
+	const maxNamed = 20
+	var lacking []string
+	for _, name := range p.Features {
+		if _, isKnown := ruleOf(name); !isKnown && featureName.MatchString(string(name)) && len(lacking) < maxNamed {
+			lacking = append(lacking, strconv.Quote(string(name)))
+		}
+	}
+	if len(lacking) > 0 {
+		return fmt.Errorf("%s requires the feature %s: %w", FileProof, strings.Join(lacking, " and "), ErrTooOld)
+	}
+	return nil
+}
+
+// versions reads the formats and features before all else, because a later version may change any other file. If it
+// returns false there is a finding or an error.
 func (v *verifier) versions() (ok bool, err error) {
 	for _, f := range []struct {
 		name  string
 		limit int64
-		known []string
-	}{{FileProof, maxProof, formats}, {FileKeys, maxKeys, keyFormats}} {
+		newer func([]byte) error
+	}{{FileProof, maxProof, newerProof}, {FileKeys, maxKeys, newerKeys}} {
 		b, err := readSmall(v.dir, f.name, f.limit)
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errLong) {
 			continue // its own check says so
@@ -56,7 +87,7 @@ func (v *verifier) versions() (ok bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if err := newer(f.name, lines(b), f.known); err != nil {
+		if err := f.newer(lines(b)); err != nil {
 			v.tooOld(f.name, err)
 			return false, nil
 		}

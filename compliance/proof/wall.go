@@ -24,11 +24,9 @@ import (
 
 // Names in the proof of a wall.
 const (
-	FileReport  = "report.txt"
-	fileLabels  = "labels" // in the form of the file texts
-	formatWall  = "parley-wall/4"
-	formatWall2 = "parley-wall/2" // of release 0.4
-	wallFeed    = "wall"          // in the field feed
+	FileReport = "report.txt"
+	fileLabels = "labels" // in the form of the file texts
+	wallFeed   = "wall"   // in the field feed
 )
 
 // maxReport is the maximum size of the files report.txt and labels in bytes.
@@ -45,11 +43,11 @@ type Wall struct {
 
 // wallCheck returns the check that the proof of a wall asks for.
 func (p *Proof) wallCheck() *wall.Check {
-	version := wall.Version3
-	switch p.Format {
-	case formatWall1:
-		version = wall.Version1
-	case formatWall2:
+	version := wall.Version1
+	switch {
+	case p.Has(featureIndirectAccess):
+		version = wall.Version3
+	case p.Has(featureFindings):
 		version = wall.Version2
 	}
 	check := wall.New(p.Wall.ID, event.Period{Since: p.Wall.Since, Until: p.Wall.Until}, version)
@@ -80,7 +78,9 @@ type WallSource struct {
 // WriteWall checks a wall in a period as Verify will, and passes the files of the proof to out, one after the other and in
 // pieces. If the wall did not hold, they say so.
 func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period event.Period, out func(name string, piece []byte) error) error {
-	p := &Proof{Format: formatWall, Feed: wallFeed, First: 1, Size: src.Size, Wall: &Wall{ID: id, Since: period.Since, Until: period.Until}}
+	p := newProof(KindBarrier)
+	p.Feed, p.First, p.Size = wallFeed, 1, src.Size
+	p.Wall = &Wall{ID: id, Since: period.Since, Until: period.Until}
 	for _, c := range src.Corrections {
 		if int64(c.Offset) <= src.Size {
 			p.Corrections = append(p.Corrections, c)
@@ -170,7 +170,7 @@ func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (file
 		}
 	}
 	files = map[string][]byte{fileLabels: labels.Bytes()}
-	if p.Format == formatShortWall {
+	if p.Is(KindShortBarrier) {
 		if files[fileVouched], err = encodeActs(report.Recalled); err != nil {
 			return nil, err
 		}
@@ -191,7 +191,7 @@ func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (file
 		return nil, err
 	}
 	signed := map[string]hash.Hash{}
-	for _, name := range signedFiles(p.Format) {
+	for _, name := range p.signedFiles() {
 		signed[name] = NewContextHash()
 		signed[name].Write(files[name])
 	}
@@ -230,7 +230,7 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 	if !bytes.Equal(lines(said), report.Text) {
 		v.find(FileReport, "does not say what the events say: %s", difference(lines(said), report.Text))
 	}
-	if v.proof.cover != "" && len(r.Findings) == 0 {
+	if v.proof.statesLosses() && len(r.Findings) == 0 {
 		err = v.compareFile(coverFile(r.wallCover()))
 	}
 	if !r.Wall.Held {
@@ -242,13 +242,13 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 // onlyWall reports files that the proof of a wall does not have.
 func (v *verifier) onlyWall() error {
 	names := []string{FileProof, FileCheckpoint, FileKeys, FileEntries, FileReport, fileLabels}
-	if v.proof.Format == formatShortWall {
+	if v.proof.Is(KindShortBarrier) {
 		names = append(names, fileEarlier, FileIndex, FileTree, fileVouched)
 	}
-	if v.proof.cover != "" {
+	if v.proof.statesLosses() {
 		names = append(names, fileCover)
 	}
-	return v.onlyFiles(names)
+	return v.onlyFiles(append(names, v.proof.featureFiles()...))
 }
 
 // onlyFiles reports all files but some.
@@ -293,7 +293,7 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 		v.rotated(&e)
 		v.losses.Follow(&e.Envelope)
 	}
-	if p.Format == formatShortWall {
+	if p.Is(KindShortBarrier) {
 		if ok, err := v.wallPast(check, see); !ok {
 			return nil, err
 		}

@@ -24,9 +24,8 @@ import (
 
 // Names in the short proof of a wall. It also has FileIndex and FileTree.
 const (
-	formatShortWall = "parley-wall/3"
-	fileEarlier     = "earlier" // in the form of the entries of a selection; the last event commits the index
-	fileVouched     = "vouched" // a line of JSON for each wall.Act
+	fileEarlier = "earlier" // in the form of the entries of a selection; the last event commits the index
+	fileVouched = "vouched" // a line of JSON for each wall.Act
 )
 
 // WallPast is what the short proof of a wall needs of the time before its period.
@@ -46,7 +45,7 @@ type WallPast interface {
 func (src *WallSource) writePast(ctx context.Context, p *Proof, needs *needs07, out func(string, []byte) error,
 ) (*wall.Check, error) {
 	first, commit := src.Past.Ends()
-	p.Format, p.First = formatShortWall, first
+	p.Kind, p.First = KindShortBarrier, first
 	var earlier, paths []event.Offset
 	err := writeFile(ctx, out, FileIndex, func(w io.Writer) (err error) {
 		earlier, err = src.Past.WriteIndex(ctx, w)
@@ -195,7 +194,7 @@ func (v *verifier) earlierEvents(in, tree io.Reader, see func(event.Head)) (
 	events index.Events, committed *event.IndexCommitted, err error,
 ) {
 	first := v.proof.First
-	numbered := &Proof{Format: FormatSelection, First: 1, Last: event.Offset(v.proof.Size)}
+	numbered := numberedEvents(1, event.Offset(v.proof.Size))
 	next, stop := iter.Pull2(numbered.records(in))
 	defer stop()
 	events = index.Events{}

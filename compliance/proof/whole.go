@@ -10,12 +10,9 @@ import (
 	"hash"
 	"io"
 	"io/fs"
-	"slices"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
-
-	"parley/compliance/proof/internal/review"
 )
 
 // The Merkle tree shows that the events in the file context are those of the log, but not that none is missing there. So the
@@ -60,32 +57,11 @@ func isSignatureOf(value string, text []byte, by note.Verifier) bool {
 	return err == nil && len(sig) >= 4 && binary.BigEndian.Uint32(sig) == by.KeyHash() && by.Verify(text, sig[4:])
 }
 
-// signedFiles returns the files that the signature covers, besides proof.json.
-func signedFiles(format string) []string {
-	switch {
-	case isIndexedFormat(format):
-		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients, FileIndex}
-	case format == FormatSelection3:
-		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients}
-	case format == FormatCase4, format == FormatCase5, format == formatCase6:
-		return []string{FileContext, FileRecipients}
-	case isSelectionFormat(format):
-		return []string{FileContext, FileEntries, FileTree, FileKeys}
-	case format == review.Format:
-		return supervisionEvidence
-	case format == formatShortWall:
-		return []string{FileReport, fileLabels, fileVouched}
-	case slices.Contains([]string{formatWall, formatWall1, formatWall2}, format):
-		return []string{FileReport, fileLabels}
-	}
-	return []string{FileContext}
-}
-
 // caseText returns what is signed. A file that does not exist counts as empty.
 func caseText(proof []byte, files map[string]hash.Hash) []byte {
-	format, sum := formatOf(proof), sha256.Sum256(proof)
-	text := fmt.Appendf(nil, "%s\n%s\n", format, base64.StdEncoding.EncodeToString(sum[:]))
-	for _, name := range signedFiles(format) {
+	head, sum := headOf(proof), sha256.Sum256(proof)
+	text := fmt.Appendf(nil, "%s\n%s\n", head.Format, base64.StdEncoding.EncodeToString(sum[:]))
+	for _, name := range head.signedFiles() {
 		h := files[name]
 		if h == nil {
 			h = NewContextHash()
@@ -121,7 +97,7 @@ func (v *verifier) whole(checkpoint, proof []byte) (err error) {
 		what = "report"
 	}
 	for _, signature := range signatures(checkpoint, signsCase, by) {
-		names, files := signedFiles(v.proof.Format), map[string]hash.Hash{}
+		names, files := v.proof.signedFiles(), map[string]hash.Hash{}
 		for _, name := range names {
 			if files[name], err = v.hash(name); err != nil {
 				return err
@@ -132,7 +108,7 @@ func (v *verifier) whole(checkpoint, proof []byte) (err error) {
 			v.find(FileProof, "it, or the file %s, was changed after the pool wrote the %s", strings.Join(names, " or "), what)
 		}
 		v.report.Said.Signed = true
-		v.listsLosses = hasLossesSignature(checkpoint, text, by)
+		v.listsLosses = v.proof.Has(featureLosses) || hasLossesSignature(checkpoint, text, by)
 	}
 	if !v.report.Said.Signed {
 		v.find(FileCheckpoint, "lacks the pool's signature of the %[1]s, the line with %[2]s%[3]s. Without it, nothing shows that the %[1]s is as it was exported", what, by.Name(), signsCase)

@@ -44,9 +44,9 @@ func askAPIForProofs(t *testing.T, dir, wall string) {
 		file, format, page string
 	}{
 		{[]string{selection, selection + "&version=3", selection + "&version=7"},
-			proof.PageDir + "/" + proof.FileProof, "parley-selection/6", proof.PageFormat},
+			proof.PageDir + "/" + proof.FileProof, proof.Format, proof.PageFormat},
 		{[]string{report, report + "?version=3&cover=true", report + "?cover=false"},
-			proof.FileProof, "parley-wall/4", "parley-page/4"},
+			proof.FileProof, proof.Format, `"cover"`},
 	} {
 		for _, target := range c.targets {
 			var zipped bytes.Buffer
@@ -60,7 +60,7 @@ func askAPIForProofs(t *testing.T, dir, wall string) {
 	}
 	var ofFeed adminapi.FeedProof
 	err = client.Do(t.Context(), apiclient.Get(nil, "feeds", "lyncxml", "proof"), &ofFeed)
-	if err != nil || !bytes.Contains(ofFeed.Proof, []byte(proof.FormatSalted)) {
+	if err != nil || !bytes.Contains(ofFeed.Proof, []byte(proof.Format)) {
 		t.Errorf("the proof of a feed: %s, %v", ofFeed.Proof, err)
 	}
 	for _, target := range []string{selection + "&version=2", selection + "&version=8", "case/count?version=1",

@@ -34,7 +34,7 @@ func (p *Prover) Zip(ctx context.Context, w io.Writer, feed string, first, last 
 	if err != nil {
 		return err
 	}
-	if made.Format, err = p.feedFormat(ctx, made); err != nil {
+	if err := p.setFeedFeatures(ctx, made); err != nil {
 		return err
 	}
 	z := zip.NewWriter(w)

@@ -182,7 +182,7 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	if f.Info.Adapter == "" { // the log does not have it
 		made.Adapter = p.static(feed).Adapter
 	}
-	if made.Format, err = p.feedFormat(ctx, made); err != nil {
+	if err := p.setFeedFeatures(ctx, made); err != nil {
 		return out, err
 	}
 	b, err := made.Encode()
@@ -229,9 +229,9 @@ func firstToProve(f *chat.Feed, from, to event.Offset) (event.Offset, error) {
 	return f.Retired + 1, nil
 }
 
-// feedFormat returns the format for the proof of a feed. The proof has the file recipients if the feed was set to name
-// recipients while it made these deliveries.
-func (p *Prover) feedFormat(ctx context.Context, of *proof.Proof) (string, error) {
+// setFeedFeatures completes the proof of a feed. The proof has the file recipients if the feed was set to name
+// recipients while it made these deliveries. Until the upgrade is finished, release 0.7 must be able to read it.
+func (p *Prover) setFeedFeatures(ctx context.Context, of *proof.Proof) error {
 	named := false
 	settings := p.Index.Find(1, of.End, auditindex.All{auditindex.Kinds(event.KindFeedSet)})
 	err := settings.Each(ctx, p.Log, func(e *event.Envelope) error {
@@ -241,9 +241,12 @@ func (p *Prover) feedFormat(ctx context.Context, of *proof.Proof) (string, error
 		return nil
 	})
 	if named {
-		return proof.FormatRecipients, err
+		of.Require(proof.FeatureRecipients)
 	}
-	return proof.FormatSalted, err
+	if !p.Views.State().Uses(event.Format08) {
+		of.UseFormatOf07()
+	}
+	return err
 }
 
 // static returns a feed of this node's configuration, the zero Feed if there is none with that name.

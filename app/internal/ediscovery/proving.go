@@ -353,7 +353,7 @@ func share(archives []string, dir string, names []string, link bool) (missing in
 // the files that users shared, if the feed archives them.
 func texts(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string) (shared []string, err error) {
 	names := []string{proof.FileTexts, proof.FileContext}
-	if p.Format == proof.FormatRecipients {
+	if p.Has(proof.FeatureRecipients) {
 		names = append(names, proof.FileRecipients)
 	}
 	w := [3]*bufio.Writer{2: bufio.NewWriter(io.Discard)}

@@ -225,9 +225,6 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 		return err
 	}
 	checkpoint, err := proof.SignFiles(w.Checkpoint, encoded, w.signed, w.Key)
-	if asked := w.Asked(); err == nil && asked.Until != 0 && !asked.SelectedOnly { // the others need no such line
-		checkpoint, err = proof.SignLosses(checkpoint, encoded, w.signed, w.Key)
-	}
 	if err != nil {
 		return err
 	}
