@@ -67,7 +67,8 @@ func (a UnreadableAction) Strength() int {
 	if a == "" {
 		return 0
 	}
-	return slices.Index([]UnreadableAction{UnreadableAllow, UnreadableFlagDocuments, UnreadableFlag, UnreadableBlock}, a)
+	order := []UnreadableAction{UnreadableAllow, UnreadableFlagDocuments, UnreadableFlag, UnreadableBlock}
+	return slices.Index(order, a)
 }
 
 // On returns what happens to an unreadable file. It is empty if the file passes.

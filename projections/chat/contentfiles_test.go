@@ -119,6 +119,20 @@ func TestContentPoliciesFlagFilesThatAreReadLater(t *testing.T) {
 	s.expectForFile(pool, read, "file_read")
 }
 
+func TestUnreadableDocumentsAreFlaggedAndPicturesAreNot(t *testing.T) {
+	s, room := newFileScene(t)
+	info := event.ContentPolicyInfo{Action: event.ActionBlock, Files: true, Unreadable: event.UnreadableFlagDocuments}
+	s.contentPolicy("secrets", info, "secret")
+	for mediaType, verdict := range map[string]string{
+		"image/png": "", "audio/mpeg": "", "video/mp4": "",
+		"application/pdf": ` flagged(""scan)`, "application/zip": ` flagged(""scan)`, "image/tiff": ` flagged(""scan)`,
+	} {
+		upload := s.screened(room, event.FileScan, "")
+		upload.Type = mediaType
+		s.expectForFile(as("alice"), upload, "file_uploaded file_read"+verdict)
+	}
+}
+
 func TestContentPoliciesFollowAnUploaderWhoIsRenamed(t *testing.T) {
 	s, room := newFileScene(t)
 	s.contentPolicy("secrets", event.ContentPolicyInfo{

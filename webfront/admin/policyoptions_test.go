@@ -33,7 +33,7 @@ func TestPolicyOptionsSurviveOtherAndBadChanges(t *testing.T) {
 
 func TestDoubtfulTermsAreNamed(t *testing.T) {
 	p := newPlace(t, true)
-	w := p.do("PUT", promises, `{"action":"flag","terms":["fine","","prämie OR b","\\d{3}",
+	w := p.do("PUT", promises, `{"action":"flag","operators":false,"terms":["fine","","prämie OR b","\\d{3}",
 		"a|1","a|2","a|3","a|4","a|5","a|6","a|7","a|8"]}`)
 	got := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 	for _, part := range []string{
@@ -51,7 +51,7 @@ func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {
 	for _, option := range []string{"operators", "exact_case"} {
 		p, second := twoAdmins(t)
 		on, off := `{"`+option+`":true}`, `{"`+option+`":false}`
-		p.setContentPolicy(blockSecrets)
+		p.setContentPolicy(`{"action":"block","terms":["secret"],"operators":false}`)
 		request := p.asks("PUT", promises+"?reason=asked", on)
 		want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 		p.setContentPolicy(off)
@@ -63,9 +63,11 @@ func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {
 }
 
 func TestCheckingFewerFilesNeedsApproval(t *testing.T) {
-	for _, weaker := range []string{`{"files":false}`, `{"unreadable":"allow"}`, `{"unreadable":"flag"}`} {
+	for _, weaker := range []string{
+		`{"files":false}`, `{"unreadable":"allow"}`, `{"unreadable":"flag-documents"}`, `{"unreadable":"flag"}`,
+	} {
 		p, _ := twoAdmins(t)
-		p.setContentPolicy(blockSecrets)
+		p.setContentPolicy(`{"action":"block","terms":["secret"],"files":false}`)
 		p.refused(400, chat.CodeInvalid, "PUT", promises, `{"unreadable":"block"}`)
 		p.refused(400, chat.CodeInvalid, "PUT", promises, `{"files":true,"unreadable":"warn"}`)
 		p.setContentPolicy(`{"files":true,"unreadable":"flag"}`)

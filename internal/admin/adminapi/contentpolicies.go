@@ -15,7 +15,7 @@ type ContentPolicy struct {
 	Operators  bool          `json:"operators" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase  bool          `json:"exact_case" doc:"words and phrases match only in their own case"`
 	Files      bool          `json:"files" doc:"it also checks the contents of uploaded files"`
-	Unreadable string        `json:"unreadable" doc:"allow, flag-documents, flag or block: for a file not read completely"`
+	Unreadable string        `json:"unreadable" doc:"allow, flag-documents, flag or block: for an unreadable file"`
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`

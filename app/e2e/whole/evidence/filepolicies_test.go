@@ -112,7 +112,7 @@ func TestContentPoliciesCheckFiles(t *testing.T) {
 
 	trial := pooltest.Decode[adminapi.ContentPolicyTrial](t,
 		admin.Must(`PUT /content-policies/Gifts?what_if=true&since=2020-01-01T00:00:00Z {}`))
-	if got := fmt.Sprint(*trial.Files, trial.Terms[0].Files); got != "{3 1 2} 1" {
+	if got := fmt.Sprint(*trial.Files, trial.Terms[0].Files); got != "{3 1 2 2} 1" {
 		t.Errorf("the trial counts the files as %s", got)
 	}
 }

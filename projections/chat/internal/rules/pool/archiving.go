@@ -63,5 +63,6 @@ func (d Decider) filesOptionOf(stored *state.Feed) []event.FeedOption {
 	if !stored.Configured() && d.State.Uses(event.Format08) {
 		return []event.FeedOption{{Name: "files", Value: "true"}}
 	}
-	return slices.DeleteFunc(slices.Clone(stored.Info.Options), func(o event.FeedOption) bool { return o.Name != "files" })
+	isOther := func(o event.FeedOption) bool { return o.Name != "files" }
+	return slices.DeleteFunc(slices.Clone(stored.Info.Options), isOther)
 }
