@@ -17,6 +17,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/admin/core"
+	"parley/webfront/internal/desk"
 )
 
 // twoAdmins is a place with approvals. The second result has the header of the second administrator.
@@ -78,6 +79,19 @@ func TestApprovedRemoval(t *testing.T) {
 	p.refused(404, chat.CodeNotFound, "POST", approval(a), "{}", second...)
 	p.has("gone", "thanks", "gone", "also 4000123412341234")
 	p.erased(tried, a.Approval, searched, release)
+}
+
+func TestActivityNamesTheApprover(t *testing.T) {
+	p, second := twoAdmins(t)
+	p.say("alice", "erase this")
+	p.say("alice", "hide this")
+	request := p.asks("POST", "/rooms/Desk"+rm+"?reason=asked", `{"id":1,"remove":true}`)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	want[any](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?reason=rude", `{"id":2,"hide":true}`)
+	deeds := want[[]desk.Deed](p.fixture, 200, "GET", "/activity?about=removals", "")
+	if len(deeds) != 2 || deeds[0].Approver != nil || deeds[1].Approver == nil || deeds[1].Approver.By != "admin:ann" {
+		t.Errorf("want a hiding without an approver, after a removal that Ann has approved: %+v", deeds)
+	}
 }
 
 func TestApprovedRooms(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"parley/webfront/admin/admintest"
 	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
+	"parley/webfront/internal/userlists"
 	"parley/webfront/past"
 )
 
@@ -182,6 +183,27 @@ func TestDeskConversation(t *testing.T) {
 func toldReader(r desk.Reader) string {
 	return fmt.Sprintf("%s %s %d%v[%s]%s%s", strings.Split(r.By.Address(), "@")[0], r.Way, r.Times, r.Versions, r.Purpose,
 		map[bool]string{true: "?"}[r.Perhaps], map[bool]string{true: " erased"}[r.Erased])
+}
+
+func TestListsOfTheWebClientAreNoSearches(t *testing.T) {
+	p := newPlace(t, true)
+	shown := []event.Hit{{Room: p.id, MessageID: p.say("alice", "hello")}}
+	bob := userOrigin("bob")
+	for _, query := range []event.Query{userlists.Mentions(bob.By), userlists.Threads(bob.By), {Text: "hello"}} {
+		p.pool.Must(t, bob, &chat.SearchMessages{
+			Rooms: []event.RoomID{p.id}, Everywhere: true, Query: query, Limit: 1, Found: 1, Shown: shown,
+		})
+	}
+	var ways []desk.Way
+	for _, reader := range want[[]desk.Reader](p.fixture, 200, "GET", "/rooms/Desk/readers?id=1", "") {
+		if reader.By == bob.By && reader.Way != desk.Live {
+			ways = append(ways, reader.Way)
+		}
+	}
+	slices.Sort(ways)
+	if !slices.Equal(ways, []desk.Way{desk.Mentions, desk.Searched, desk.Threads}) {
+		t.Errorf("Bob has seen the message by %v", ways)
+	}
 }
 
 // To be in a room is not always to listen.

@@ -155,7 +155,7 @@ func TestColumnsOfCSVFiles(t *testing.T) {
 	for path, header := range map[string]string{
 		"/rooms/Lobby/readers":  "Name,Address,How,Certain,First (UTC),Last (UTC),Times,Versions,Purpose,Via",
 		"/rooms/Lobby/insiders": "Name,Address,What,From (UTC),To (UTC),Why,Times,Certain,Via",
-		"/activity":             "Time (UTC),Name,Address,What,More of the kind,Room,Why,Event,Via",
+		"/activity":             "Time (UTC),Name,Address,What,More of the kind,Room,Why,Event,Via,Approved by",
 	} {
 		for _, query := range []string{"?csv=true", "?csv=true&via=true"} {
 			file := s.do("GET", path+query, "").Body.String()

@@ -1398,6 +1398,11 @@ components:
           description: wall crossings that wait for an approval
           format: int64
           type: integer
+        without_files:
+          description: 'policies and feeds that skip shared files; ok: on purpose'
+          items:
+            $ref: '#/components/schemas/Finding'
+          type: array
       type: object
     Condition:
       properties:
@@ -1538,7 +1543,7 @@ components:
             type: string
           type: array
         unreadable:
-          description: 'allow, flag or block: for a file that cannot be read completely'
+          description: 'allow, flag-documents, flag or block: for an unreadable file'
           type: string
         users:
           description: 'whose texts it checks; none: everybody''s'
@@ -1570,12 +1575,14 @@ components:
         files:
           description: also check the contents of uploaded files
           type: boolean
+          x-default: true
         notice:
           description: for the author of a text that is warned of or blocked
           type: string
         operators:
           description: a line may have AND, OR, NOT and NEAR/5
           type: boolean
+          x-default: true
         revision:
           description: fail if the policy has another revision
           format: int64
@@ -1589,8 +1596,9 @@ components:
           description: 'instead of terms: a text or CSV file, in base64'
           type: string
         unreadable:
-          description: 'with files: allow, flag or block an unreadable one'
+          description: allow, flag-documents, flag or block
           type: string
+          x-default: flag-documents
         user:
           description: 'accounts, groups, units or domains; none: everybody'
           items:
@@ -1719,6 +1727,10 @@ components:
       type: object
     Deed:
       properties:
+        approver:
+          allOf:
+            - $ref: '#/components/schemas/Actor'
+          description: the second administrator, if the change needed one
         at:
           type: string
         before:
@@ -5148,7 +5160,7 @@ components:
           description: credential and address; with the way feed or account, what gave access
           type: string
         way:
-          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search or a review; administrator: by the admin API or the console'
+          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; mentions, threads: in these lists of the web client; excerpt: of a file, by a search or a review; administrator: by the admin API or the console'
           type: string
       type: object
     RefusedMessage:
@@ -6731,6 +6743,10 @@ components:
           type: integer
         matched:
           description: of these, those that contain a term
+          format: int64
+          type: integer
+        objected:
+          description: of the unreadable files, those that the policy would flag or block
           format: int64
           type: integer
         unreadable:

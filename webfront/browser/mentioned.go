@@ -14,6 +14,7 @@ import (
 	"parley/projections/history"
 	"parley/projections/mentions"
 	"parley/webfront/browser/view"
+	"parley/webfront/internal/userlists"
 )
 
 // The list of mentions has the unseen ones, and is filled up with others.
@@ -59,8 +60,7 @@ func (c *call) listMentions() error {
 		}
 	}
 	var shown []gate.Hit
-	query := event.Query{Text: "@" + user.Address(), Match: event.MatchExact}
-	found.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: maxUnseenMentions},
+	found.Record(chat.SearchMessages{Everywhere: true, Query: userlists.Mentions(user), Limit: maxUnseenMentions},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	out := Found{}
 	if err == nil {

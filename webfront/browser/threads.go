@@ -14,6 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/view"
+	"parley/webfront/internal/userlists"
 )
 
 // Thread is a message with all replies to it and to those replies.
@@ -327,7 +328,7 @@ func (c *call) readEnds(ctx context.Context, own []ownThread) ([]view.Hit, error
 		}
 	}
 	var shown []gate.Hit
-	query := event.Query{Text: "threads:" + c.in.User.Address(), Match: event.MatchExact}
+	query := userlists.Threads(c.in.User)
 	search.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: 2 * view.MaxUnreadThreads},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	if err != nil {

@@ -244,6 +244,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if rt.PerNode {
 		rt.Handle = a.onNamedNode(rt.Handle)
 	}
+	if c.browser {
+		w = &measuredWarnings{ResponseWriter: w}
+	}
 	x := a.inspection(r, rt.Right)
 	if rt.Recorded {
 		w = inspected{w, x}

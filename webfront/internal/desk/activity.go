@@ -24,6 +24,7 @@ type Deed struct {
 	Message  uint64       `json:"message_id,omitempty" doc:"a message of that room that it is about"`
 	Why      string       `json:"why" doc:"the reason or purpose that was given"`
 	Via      string       `json:"via,omitempty" doc:"of a privileged read: its credential and network address"`
+	Approver *Actor       `json:"approver,omitempty" doc:"the second administrator, if the change needed one"`
 	Event    dump.RawLine `json:"event" doc:"as in GET /log/events, but without the text of a message"`
 	Before   dump.RawLine `json:"before,omitempty" doc:"of a change of settings: the event with the earlier settings"`
 }

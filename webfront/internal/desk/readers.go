@@ -11,6 +11,7 @@ import (
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/internal/userlists"
 )
 
 // Way says how somebody came to see something.
@@ -23,6 +24,8 @@ const (
 	Live     Way = "live"
 	History  Way = "history"
 	Searched Way = "search"
+	Mentions Way = "mentions"
+	Threads  Way = "threads"
 	Excerpt  Way = "excerpt"
 	Download Way = "download"
 	Looked   Way = "administrator"
@@ -31,7 +34,7 @@ const (
 // Reader is somebody who got something in one way, under one purpose.
 type Reader struct {
 	Actor
-	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; excerpt: of a file, by a search or a review; administrator: by the admin API or the console"` //nolint:lll // a tag cannot be split
+	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; mentions, threads: in these lists of the web client; excerpt: of a file, by a search or a review; administrator: by the admin API or the console"` //nolint:lll // a tag cannot be split
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`
@@ -251,7 +254,7 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			return nil
 		}
 		if len(v.Shown) > 0 {
-			t.gotBy(e, v.Endpoint, Searched, t.rangesOf(v.Shown)...)
+			t.gotBy(e, v.Endpoint, wayOf(e.By, v), t.rangesOf(v.Shown)...)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
 			selects := func(m *version) bool { return t.selects(v.Query, m) }
 			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, selects)
@@ -273,6 +276,20 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 		return t.looked(ctx, e, v)
 	}
 	return nil
+}
+
+// wayOf tells the lists of the web client, which the log records as searches, from the searches that a user typed.
+func wayOf(user event.Principal, search *event.MessageSearched) Way {
+	is := func(list event.Query) bool {
+		return search.Everywhere && search.Query.Text == list.Text && search.Query.Match == list.Match
+	}
+	switch {
+	case is(userlists.Mentions(user)):
+		return Mentions
+	case is(userlists.Threads(user)):
+		return Threads
+	}
+	return Searched
 }
 
 // rangesOf returns the hits in the room.

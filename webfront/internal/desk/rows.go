@@ -9,6 +9,7 @@ import (
 // ways has the ways in words.
 var ways = map[Way]string{Wrote: "wrote it", Uploaded: "uploaded it", Live: "live, in the room", History: "in the history", Searched: "by a search",
 	Download: "downloaded", Looked: "as an administrator", CouldRead: "could read", Entered: "came into the room",
+	Mentions: "among their mentions", Threads: "among their threads",
 	Excerpt:     "an excerpt of a file",
 	ThroughFeed: "through a feed", ThroughAccount: "through another account"}
 
@@ -51,11 +52,16 @@ func InsiderRows(all []Insider) [][]string {
 
 // DeedRows returns deeds as a table with a head.
 func DeedRows(all []Deed) [][]string {
-	rows := [][]string{{"Time (UTC)", "Name", "Address", "What", "More of the kind", "Room", "Why", "Event", "Via"}}
+	rows := [][]string{
+		{"Time (UTC)", "Name", "Address", "What", "More of the kind", "Room", "Why", "Event", "Via", "Approved by"},
+	}
 	for i := range all {
-		d := &all[i]
+		d, approver := &all[i], ""
+		if d.Approver != nil {
+			approver = d.Approver.By.Address()
+		}
 		rows = append(rows, []string{second(d.At), d.Name, d.By.Address(), d.What, strconv.Itoa(d.More), d.RoomName,
-			d.Why, fmt.Sprint(d.Offset), d.Via})
+			d.Why, fmt.Sprint(d.Offset), d.Via, approver})
 	}
 	return rows
 }

@@ -28,6 +28,8 @@ type teller struct {
 
 	placements map[event.RoomID][]placement // of the rooms whose changes were told
 
+	approvals map[event.Principal][]event.Offset // by applicant, in order; nil until one is needed
+
 	templates map[string]*template.Template // by their text
 	namesAt   event.Time                    // of the event that a template is filled with
 }
@@ -59,6 +61,9 @@ func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
 		var given string
 		given, err = t.reasonOf(e)
 		out.Why = cmp.Or(given, out.Why)
+	}
+	if err == nil {
+		out.Approver, err = t.approverOf(ctx, e)
 	}
 	switch v := event.ForUsers(e).Event.(type) {
 	case *event.HistoryRead:
@@ -155,6 +160,9 @@ func (t *teller) composed(e *event.Envelope) (what, why string) {
 		}
 		return "Read the history: up to " + plain.Count(mostRead(v), "message"), ""
 	case *event.MessageSearched:
+		if way := wayOf(e.By, v); way != Searched {
+			return fmt.Sprintf("Opened their %s, and got %s", way, plain.Count(v.Found, "message")), ""
+		}
 		verb := "Searched"
 		if v.HasFile {
 			verb = "Searched messages with files"

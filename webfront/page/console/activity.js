@@ -98,6 +98,8 @@ const columns = [
         {},
         el("bdi", {}, d.what),
         d.more > 0 && `, and ${number(d.more)} more like it`,
+        d.approver &&
+          el("small", {}, "Approved by ", link(d.approver.name, ["activity"], { user: plain(d.approver.by) })),
         d.why && el("small", {}, "Why: ", el("bdi", {}, d.why)),
         d.via && el("small", {}, "Via: ", el("bdi", {}, d.via)),
       ),
@@ -142,7 +144,7 @@ export async function deeds(question, signal, alone = false) {
   return el(
     "div",
     { class: "stack" },
-    ...leftOut(first.warning),
+    ...leftOut(first.warnings),
     view,
     rows.length > 0 &&
       el("div", { class: "choices" }, more, el("span", { class: "grow" }), csvButton("/activity", question)),

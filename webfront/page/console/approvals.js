@@ -2,18 +2,20 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { crossingsThatWait, waitingCrossings } from "./crossings.js";
+import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
 import { href, reload } from "./links.js";
-import { action, badge, banner, card, count, facts, heading, inform, link, person, plain, when } from "./parts.js";
-import { change, consequences, coverageNotes } from "./preview.js";
+import { action, badge, banner, called, card, count, facts, heading, inform, link, person, when } from "./parts.js";
+import { change, consequences } from "./preview.js";
 import { at, get, may, second, self, send } from "./request.js";
 import { finish } from "./resource.js";
 
 /** @param {string} what */
-const sentence = (what) => what.charAt(0).toUpperCase() + what.slice(1).replace(/\bsip:(?=\S+@)/gu, "");
+const sentence = (what) =>
+  what.charAt(0).toUpperCase() + what.slice(1).replace(/\bsip:(?=\S+@)|\badmin:(?=\w)|(?<=") in revision \d+/gu, "");
 
 /** @param {string[]} all */
-const names = (all) => all.map(plain).join(", ");
+const names = (all) => all.map(called).join(", ");
 
 second.reason = (problem) =>
   formDialog(
@@ -43,9 +45,6 @@ second.waits = async (problem) => {
   }
 };
 
-/** @param {{summary: string[]} | undefined} effect what a request would do now */
-const preview = (effect) => coverageNotes({ effect })[0] ?? "";
-
 /** @param {any} foreseen the events of an approval, because a change may do more than what needs one */
 const everything = ({ events }) =>
   el(
@@ -66,7 +65,7 @@ const everything = ({ events }) =>
 
 /** @param {any} foreseen what an approval would do */
 function describe(foreseen) {
-  return el("div", {}, preview(foreseen.effect), ...consequences(foreseen), everything(foreseen));
+  return el("div", {}, effectView(foreseen.effect), ...consequences(foreseen), everything(foreseen));
 }
 
 /** @param {any} r a request */
@@ -74,7 +73,7 @@ function request(r) {
   const [path, own] = [at`/approvals/${r.approval}`, r.applicant === self.admin];
   const approve = async () => {
     const note = `${sentence(r.what)}. This happens at once.`;
-    const title = `Approve the request of ${plain(r.applicant)}?`;
+    const title = `Approve the request of ${called(r.applicant)}?`;
     const approval = { method: "POST", path: path + "/approve", body: {}, title, verb: "Approve", note, describe };
     finish(await change(approval), "Approved and done.");
   };
@@ -103,7 +102,7 @@ function request(r) {
       ["Asked by", el("span", {}, person(r.applicant), ", ", when(r.asked_at))],
       ["Reason", el("bdi", {}, r.reason)],
       ["Reaches", r.reach && el("bdi", {}, sentence(r.reach))],
-      ["Effect now", preview(r.effect)],
+      ["Effect now", effectView(r.effect)],
       [r.message_ids ? "Message ID" : "Messages", r.room_id && may("message.read") && el("span", {}, ...messages)],
       ["Can approve it", names(r.approvers) || badge("Nobody at present", "warn")],
       ["Expires", when(r.expires)],

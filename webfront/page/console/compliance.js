@@ -19,6 +19,7 @@ import { signingKeys } from "./signingkeys.js";
  * @property {number} [overdue_review_items]
  * @property {string[]} [review_problems]
  * @property {{text: string}[]} [subject_problems]
+ * @property {{text: string, ok: boolean}[]} [without_files]
  * @property {string} [review_unknown] why the items could not be counted
  * @property {number} categories
  * @property {Gap[]} gaps
@@ -103,7 +104,8 @@ export const compliance = {
     /** @type {Overview} */
     const overview = await get("/compliance-overview", {}, signal);
     const feeds = card("Feeds to archives and to a SIEM", later(get("/feeds", {}, signal).then(feedTable)));
-    const uncovered = (overview.subject_problems ?? []).map((problem) => problem.text);
+    const withoutFiles = (overview.without_files ?? []).filter((finding) => !finding.ok);
+    const uncovered = [...(overview.subject_problems ?? []), ...withoutFiles].map((problem) => problem.text);
     const problems = [...uncovered, ...(overview.review_problems ?? [])].map((text) => banner("warn", sentence(text)));
     main.append(tiles(overview), ...problems, gaps(overview), feeds, later(signingKeys(signal)));
   },

@@ -2,13 +2,14 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
+import { defaultsOf } from "./described.js";
 import { fileReadingCard } from "./filereading.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
 import { askForTrial, trialResult, warningsAboutTerms } from "./policytrial.js";
 import { change } from "./preview.js";
-import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
+import { at, get, may, Problem, send, sentence, warningsOf } from "./request.js";
 
 /**
  * @typedef {object} Policy as in the API
@@ -19,7 +20,7 @@ import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
  * @property {boolean} operators
  * @property {boolean} exact_case
  * @property {boolean} files
- * @property {"allow" | "flag" | "block"} unreadable
+ * @property {"allow" | "flag-documents" | "flag" | "block"} unreadable
  * @property {string[]} users
  * @property {string[]} categories
  * @property {string} notice
@@ -134,10 +135,11 @@ const fields = () => [
     kind: "choice",
     choices: [
       ["allow", "Allow"],
+      ["flag-documents", "Flag, except pictures, sound and video"],
       ["flag", "Flag: tell only the reviewers"],
       ["block", "Block: refuse the upload"],
     ],
-    help: "Only with “Check files”: pictures, scans, archives, files with a password, and partly read files.",
+    help: "Only with “Check files”: scans, archives, files with a password, partly read files, and pictures.",
   },
   { name: "user", label: "People", kind: "list", suggest: "members", help: "Users or groups. Empty: everyone." },
   { name: "category", label: "Categories", kind: "list", suggest: "categories", help: "Empty: everywhere." },
@@ -170,8 +172,19 @@ async function termsOf({ terms = "", terms_file: file, encoding }) {
   return { terms: terms.split("\n") }; // with the empty lines, so that a refusal has the right line numbers
 }
 
-/** @param {Record<string, any>} values of the form @returns the part of a request that is about files */
-const fileOptions = ({ files = false, unreadable }) => (files ? { files, unreadable } : { files });
+/**
+ * valuesOf returns what the form shows at first. A policy that begins to check files gets the default for unreadable
+ * ones.
+ * @param {Policy} [policy] none: a new one
+ */
+function valuesOf(policy) {
+  const defaults = defaultsOf("PUT", "/content-policies/{policy}");
+  if (!policy) {
+    return defaults;
+  }
+  const unreadable = policy.files ? policy.unreadable : defaults.unreadable;
+  return { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories, unreadable };
+}
 
 /** @param {HTMLTextAreaElement} area @param {number} line from 1 */
 function selectLine(area, line) {
@@ -204,7 +217,7 @@ async function save(name, body) {
   }
   go([path]);
   const result = `${name} is in force, with ${count(saved.term_count, "term")}`;
-  if (warningOf(saved)) {
+  if (warningsOf(saved).length > 0) {
     await inform(result, el("div", { class: "stack" }, ...warningsAboutTerms(saved)));
   } else {
     done(result + ".");
@@ -225,11 +238,12 @@ function showPolicy({ main, signal }, policy) {
       requestAnimationFrame(() => result.scrollIntoView({ block: "start" })); // when its table has rows
     }
   };
-  const submitWith = (/** @type {Request} */ request) => async (/** @type {Record<string, any>} */ values) => {
-    const { action, notice = "", user = [], category = [], operators = false, exact_case = false } = values;
+  /** @type {(request: Request) => import("./form.js").Options["run"]} */
+  const submitWith = (request) => async (values, changed) => {
+    const { notice, user, category, operators, exact_case, files } = changed;
     const base = policy ? { revision: policy.revision } : { create: true };
-    const options = { operators, exact_case, ...fileOptions(values) };
-    const body = { ...base, action, notice, user, category, ...options, ...(await termsOf(values)) };
+    const options = { operators, exact_case, files, unreadable: values.files ? changed.unreadable : undefined };
+    const body = { ...base, action: values.action, notice, user, category, ...options, ...(await termsOf(values)) };
     try {
       await request(policy?.name ?? values.name, body);
     } catch (error) {
@@ -249,9 +263,7 @@ function showPolicy({ main, signal }, policy) {
   };
   const editor = form({
     fields: policy ? fields() : [nameField, ...fields()],
-    values: policy
-      ? { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories }
-      : { operators: true, files: true, unreadable: "allow" },
+    values: valuesOf(policy),
     label: "Content policy",
     submit: policy ? "Save" : "Create",
     run: submitWith(save),

@@ -80,3 +80,28 @@ export function fieldsOf(method, path, hints = {}) {
   const others = all.filter((f) => !(f.name in hints) && !technical.includes(f.name));
   return [...named, ...others.map((f) => ({ ...f, more: true }))];
 }
+
+/**
+ * defaultsOf returns what the server assumes without a parameter of a route, or gives a new object. The console has no
+ * defaults of its own, so that it cannot differ from the commands and the API.
+ * @param {string} method @param {string} path
+ * @returns {Record<string, any>}
+ */
+export function defaultsOf(method, path) {
+  const op = operation(method, path);
+  const parameters = (op?.parameters ?? []).map((/** @type {any} */ p) => [p.name, p.schema]);
+  const schemas = [...parameters, ...Object.entries(properties(op?.requestBody?.content))];
+  const defaults = schemas.map(([name, schema]) => [name, schema?.["x-default"]]);
+  return Object.fromEntries(defaults.filter(([, value]) => value !== undefined));
+}
+
+/**
+ * beyondDefaults leaves out the values that say what the server assumes anyway. A switch without a default is off.
+ * @param {string} method @param {string} path @param {Record<string, any>} values
+ * @returns {Record<string, any>}
+ */
+export function beyondDefaults(method, path, values) {
+  const defaults = defaultsOf(method, path);
+  const differs = (/** @type {[string, any]} */ [name, value]) => value !== (defaults[name] ?? false);
+  return Object.fromEntries(Object.entries(values).filter(differs));
+}

@@ -43,13 +43,10 @@ import { address, at, may, some } from "./request.js";
 export const look = (path, query, signal) => some(path, { purpose: purpose(), ...query }, signal);
 
 /**
- * leftOut shows the server's warnings about whom a query leaves out. The browser has joined them with commas.
- * @param {string | null} warning
+ * leftOut shows the server's warnings about whom a query leaves out.
+ * @param {string[]} warnings
  */
-export const leftOut = (warning) =>
-  (warning?.split(/, (?=left out: |in the query, |group ")/u) ?? []).map((text) =>
-    banner(text.startsWith("group ") ? "" : "warn", warningText(text)),
-  );
+export const leftOut = (warnings) => warnings.map((text) => banner("warn", warningText(text)));
 
 /** @type {import("./fields.js").Field} */
 export const withRooms = {

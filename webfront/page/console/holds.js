@@ -189,7 +189,7 @@ async function list(signal) {
 /** @param {Scope} h @param {string} purpose @returns {Promise<string>} how many messages it covers */
 const covers = async (h, purpose) => (await counted(h, purpose)).amount;
 
-/** @param {Scope} h @param {string} purpose @returns {Promise<{amount: string, warning: string | null}>} */
+/** @param {Scope} h @param {string} purpose @returns {Promise<{amount: string, warnings: string[]}>} */
 async function counted(h, purpose) {
   const { rooms: room = [], categories: category = [], start_date, end_date } = h;
   const user_uri = peopleOf(h);
@@ -198,12 +198,12 @@ async function counted(h, purpose) {
   const scope = { user_uri, with_conversations, with_rooms, room, category, start_date, end_date };
   const question = { ...scope, all_texts: false, result_size: 0, purpose };
   try {
-    const { total, warning } = await look("/messages/page", question);
-    return { amount: messages(total), warning };
+    const { total, warnings } = await look("/messages/page", question);
+    return { amount: messages(total), warnings };
   } catch (e) {
     // A hold can name what a search cannot: an empty group, or a room or category that has been removed.
     if (e instanceof Problem && ((e.code === "not_found" && !e.principal) || e.cause === "empty_group")) {
-      return { amount: "an unknown number of messages", warning: null };
+      return { amount: "an unknown number of messages", warnings: [] };
     }
     throw e;
   }
@@ -343,7 +343,7 @@ async function preview(name, h, old, lost, notes) {
   };
   const each = await Promise.all(all.slice(0, 10).map(countOf));
   const others = all.length > 10 && el("li", {}, `and ${all.length - 10} more`);
-  const { amount, warning } = await counted(h, purpose);
+  const { amount, warnings } = await counted(h, purpose);
   const shown = facts([
     ["Will keep", el("strong", {}, amount)],
     ["Kept so far", old && (await covers(old, purpose))],
@@ -361,7 +361,7 @@ async function preview(name, h, old, lost, notes) {
     `${old ? "Change" : "Set"} the hold ${name}?`,
     { fields: [], submit: old ? "Change the hold" : "Set the hold", run: () => true, danger: Boolean(lost) },
     lost !== "" && banner("bad", `It lets go of messages: ${lost}. ${unheld}`),
-    ...leftOut(warning).filter((note) => !note.textContent?.startsWith("Group ")), // a hold also keeps former members
+    ...leftOut(warnings).filter((note) => !note.textContent?.startsWith("Group ")), // a hold also keeps former members
     ...notes,
     shown,
     effect,

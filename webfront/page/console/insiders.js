@@ -9,7 +9,7 @@ import { remember } from "./links.js";
 import { badge, card, count, heading, pagesOf, plain } from "./parts.js";
 import { purposeField } from "./purpose.js";
 import { ways } from "./readers.js";
-import { at } from "./request.js";
+import { at, sentence } from "./request.js";
 
 /** @type {Record<string, string>} */
 const words = { ...ways, joined: "Came into the room", history: "Read the history", search: "Found by a search" };
@@ -68,14 +68,14 @@ export function showInsiders({ main, query, signal }, address) {
   const run = async (/** @type {Record<string, string>} */ v) => {
     result.replaceChildren();
     const [path, period] = [at`/rooms/${v.room}/insiders`, { since: startOf(v.since), until: endOf(v.until) }];
-    const { rows, total, warning } = await look(path, { ...period, result_size: most }, signal); // each request replays the log
+    const { rows, total, warnings } = await look(path, { ...period, result_size: most }, signal); // each request replays the log
     remember(address, v);
     const list = pagesOf("Insiders", columns, rows, "Nobody could read it then.");
     const isPart = total > rows.length;
     const note = isPart ? `Too many rows for a summary. The file has all ${count(total, "row")}. ${meaning}` : meaning;
     const foot = el("div", { class: "choices" }, el("small", { class: "dim grow" }, note), csvButton(path, period));
     result.replaceChildren(
-      warning ? el("p", { role: "status" }, badge("Other rooms", "warn"), " ", warning) : "",
+      ...warnings.map((text) => el("p", { role: "status" }, badge("Other rooms", "warn"), " ", sentence(text))),
       isPart ? "" : summaryCard(v.room, rows, words),
       card("Each period and access", list, foot),
     );

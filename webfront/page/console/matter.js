@@ -7,12 +7,12 @@ import { exportFields, exportForm } from "./exportform.js";
 import { form } from "./form.js";
 import { remember } from "./links.js";
 import { markBadge, OpenMatter } from "./marking.js";
-import { action, banner, card, link, pagesOf, plain } from "./parts.js";
+import { action, banner, called, card, link, pagesOf } from "./parts.js";
 import { may } from "./request.js";
 import { hits, termsHelp } from "./search.js";
 
 /** @param {string} who a principal */
-export const officer = (who) => actor({ by: who, name: plain(who).replace(/^admin:/u, "") });
+export const officer = (who) => actor({ by: who, name: called(who) });
 
 /**
  * matterView returns the cards below the definition of a hold.

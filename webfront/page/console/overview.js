@@ -10,6 +10,7 @@ import { feedTable } from "./feeds.js";
 import { jobList } from "./jobs.js";
 import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
+import { prose } from "./prose.js";
 import { get, may } from "./request.js";
 
 const every = 10_000; // milliseconds
@@ -205,25 +206,11 @@ function pageOf(f) {
   return !f.ok && !f.skipped && target && may(target.right) ? target : null;
 }
 
-/**
- * withManualLinks turns each 'parley manual PAGE' of a text into a link to that page.
- * @param {string} text @returns {import("../client/base/dom.js").Child[]}
- */
-function withManualLinks(text) {
-  const textsAndPages = text.split(/'parley manual ([a-z0-9/#-]+)'/u);
-  const manual = (/** @type {string} */ page) => el("a", { href: "/help/" + page, target: "_blank" }, "the manual");
-  return textsAndPages.map((part, i) => (i % 2 ? manual(part) : part));
-}
-
 /** @param {any} f a finding */
 const titleOf = (f) => (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
 
-/** @param {any} f a finding @returns {import("../client/base/dom.js").Child[]} */
-function textOf(f) {
-  const advice = f.check === "walls" ? withoutBarrierCommands(f.text) : String(f.text);
-  const text = advice.replace(/^[a-z](?=[a-z]* )/u, (first) => first.toUpperCase()); // but not a name
-  return text.split("`").flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
-}
+/** @param {any} f a finding */
+const textOf = (f) => prose(f.check === "walls" ? withoutBarrierCommands(f.text) : f.text);
 
 /** @param {any} f a finding that is the consequence of another */
 function consequence(f) {

@@ -4,6 +4,7 @@ import { button, el, fill } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
 import { dialog, toast } from "../client/base/parts.js";
 import { href } from "./links.js";
+import { prose } from "./prose.js";
 import { may, Problem } from "./request.js";
 
 /**
@@ -44,13 +45,18 @@ export function table(label, columns, rows, none = "There is nothing here.") {
   const head = columns.map((c) =>
     el("th", { scope: "col", class: c.number && "number" }, c.title || el("span", { class: "unseen" }, "Actions")),
   );
-  const body = rows.map((row) =>
-    el("tr", {}, ...columns.map((c) => el("td", { class: (c.number || !c.title) && "number" }, c.cell(row)))),
-  );
+  const cell = (/** @type {Column} */ c, /** @type {any} */ row) =>
+    el("td", { class: (c.number || !c.title) && "number", "data-title": c.title }, c.cell(row));
+  const body = rows.map((row) => el("tr", {}, ...columns.map((c) => cell(c, row))));
   return el(
     "div",
     { class: "scrolls", role: "group", "aria-label": label, tabindex: 0 },
-    el("table", { "aria-label": label }, el("thead", {}, el("tr", {}, ...head)), el("tbody", {}, ...body)),
+    el(
+      "table",
+      { "aria-label": label, class: columns.length > 2 && "stacks" },
+      el("thead", {}, el("tr", {}, ...head)),
+      el("tbody", {}, ...body),
+    ),
   );
 }
 
@@ -126,7 +132,7 @@ export const banner = (tone, text, ...actions) =>
     "div",
     { class: "banner " + tones[tone] },
     icon(tone === "good" ? "check" : tone ? "alert" : "info"),
-    el("p", { class: "grow" }, text),
+    el("p", { class: "grow" }, ...(typeof text === "string" ? prose(text) : [text])),
     ...actions,
   );
 
@@ -166,6 +172,9 @@ export function bytes(n) {
 /** @param {string} principal */
 export const plain = (principal) => principal.replace(/^sip:/u, "");
 
+/** @param {string} principal @returns its address, or the name of an administrator in the configuration */
+export const called = (principal) => plain(principal).replace(/^admin:/u, "");
+
 /** @param {Child} label @param {string[]} parts @param {import("./request.js").Query} [query] */
 export const link = (label, parts, query) => el("a", { href: href(parts, query), dir: "auto" }, label);
 
@@ -177,7 +186,7 @@ export const person = (principal, name) =>
         { href: href(["users", plain(principal)]), title: name && plain(principal), dir: "auto" },
         name || plain(principal),
       )
-    : el("bdi", {}, name || plain(principal));
+    : el("bdi", {}, name || called(principal));
 
 /** @param {string} label @param {[string, string, boolean][]} all title, address, and whether it is shown */
 export const tabs = (label, all) =>
@@ -200,7 +209,7 @@ export function refusal(error) {
     el(
       "div",
       { class: "grow" },
-      error instanceof Error ? error.message : String(error),
+      ...prose(error instanceof Error ? error.message : String(error)),
       ...rows.map((row) => el("p", {}, row.error)),
     ),
   );

@@ -5,8 +5,9 @@ import { spoken, startOf } from "./days.js";
 import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { card, count, link, number, pagesOf, plain } from "./parts.js";
+import { prose } from "./prose.js";
 import { purpose, purposeField } from "./purpose.js";
-import { sentence, warningOf } from "./request.js";
+import { sentence, warningsOf } from "./request.js";
 
 /**
  * @typedef {{room: string, room_id: string, message_id: number, at: string, author: string, before: string,
@@ -14,7 +15,7 @@ import { sentence, warningOf } from "./request.js";
  * @typedef {{term: string, hits: number, excepted: number, files?: number, examples: Example[]}} TermHits
  * @typedef {{since: string, messages: number, matched: number, imported_checked: number, erased: number,
  *   terms_without_hits: number, terms: TermHits[],
- *   files?: {checked: number, matched: number, unreadable: number}}} Trial
+ *   files?: {checked: number, matched: number, unreadable: number, objected: number}}} Trial
  */
 
 const month = 30 * 24 * 3600_000;
@@ -61,12 +62,8 @@ const columns = [
   { title: "Examples", cell: (row) => el("ul", { class: "examples" }, ...(row.examples ?? []).map(exampleView)) },
 ];
 
-/** @param {object} answer to a change or trial @returns a paragraph for each warning, which fetch joins by commas */
-export const warningsAboutTerms = (answer) =>
-  warningOf(answer)
-    .split(/, (?=line \d|lines that|more lines)/u)
-    .filter(Boolean)
-    .map((/** @type {string} */ text) => el("p", {}, sentence(text)));
+/** @param {object} answer to a change or trial @returns a paragraph for each warning */
+export const warningsAboutTerms = (answer) => warningsOf(answer).map((text) => el("p", {}, ...prose(sentence(text))));
 
 /** @param {Trial} trial */
 export function trialResult(trial) {
@@ -77,6 +74,7 @@ export function trialResult(trial) {
   const notes = [
     files && `So would ${number(files.matched)} of ${count(files.checked, "file")}.`,
     files?.unreadable && `Unreadable: ${count(files.unreadable, "file")}.`,
+    files?.objected && `The policy would flag or block ${number(files.objected)} of those.`,
     trial.terms_without_hits > 0 && `${count(trial.terms_without_hits, "term")} had no hits.`,
     trial.imported_checked > 0 && `The trial included ${count(trial.imported_checked, "imported message")}.`,
     trial.erased > 0 && `Skipped: ${count(trial.erased, "erased message")}.`,

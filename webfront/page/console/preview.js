@@ -2,9 +2,11 @@
 
 import { button, el } from "../client/base/dom.js";
 import { dialog } from "../client/base/parts.js";
+import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
+import { removalWarning } from "./keptsearches.js";
 import { banner, count, number, plain, table } from "./parts.js";
-import { self, send, sentence, warningOf } from "./request.js";
+import { self, send, warningsOf } from "./request.js";
 
 /** @typedef {import("../client/base/dom.js").Child} Child */
 
@@ -147,15 +149,14 @@ export function consequences({ events = [], losing, opening }) {
 
 /**
  * coverageNotes says which coverage a change would lower, and what its approver will see.
- * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: {summary?: string[]}}} foreseen
+ * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: import("./effect.js").Effect}} foreseen
  *   an answer to what_if
  * @returns {Element[]}
  */
 export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks = [], effect }) {
   const warnings = losses.map((text) => banner("warn", `This lowers compliance coverage. It would ${text}.`));
   warnings.push(...locks.map((text) => banner("warn", `WORM storage, ${text}.`)));
-  const summary = (effect?.summary ?? []).map((line) => el("li", {}, el("bdi", {}, line)));
-  return summary.length > 0 ? [...warnings, el("ul", {}, ...summary)] : warnings;
+  return [...warnings, effectView(effect) ?? []].flat();
 }
 
 /**
@@ -203,5 +204,5 @@ export async function change({ method, path, body, query, title, verb, always, n
 
 /** @param {object} answer to a removal or its preview @returns what else the removal erases, and what it leaves */
 export function removalNotes(answer) {
-  return warningOf(answer) ? [banner("warn", sentence(warningOf(answer)))] : [];
+  return warningsOf(answer).map(removalWarning);
 }

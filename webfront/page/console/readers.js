@@ -6,7 +6,7 @@ import { dayFields, endOf, startOf } from "./days.js";
 import { actor, csvButton, look, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";
 import { go } from "./links.js";
-import { badge, card, link, number, paged, plain } from "./parts.js";
+import { badge, called, card, link, number, pagesOf } from "./parts.js";
 import { at } from "./request.js";
 
 /** @type {Record<string, string>} */
@@ -16,6 +16,8 @@ export const ways = {
   live: "Live, in the room",
   history: "In the history",
   search: "By a search",
+  mentions: "Among their mentions",
+  threads: "Among their threads",
   excerpt: "An excerpt of a file",
   download: "Downloaded a file",
   administrator: "By a privileged read",
@@ -23,35 +25,48 @@ export const ways = {
   account: "Through another account",
 };
 
-/** @type {import("./parts.js").Column[]} */
-const columns = [
-  { title: "Person", cell: (r) => el("div", {}, el("strong", {}, actor(r)), el("small", {}, plain(r.by))) },
-  {
-    title: "How",
-    cell: (r) =>
+/** @param {any} r one way in which a person got it */
+const how = (r) =>
+  el(
+    "div",
+    { class: "way" },
+    ways[r.way] ?? r.way,
+    r.perhaps && " ",
+    r.perhaps && badge("Possibly", "warn"),
+    r.versions && el("small", {}, (r.versions.length > 1 ? "Versions " : "Version ") + r.versions.join(", ")),
+    r.purpose && el("small", {}, "Purpose: ", el("bdi", {}, r.purpose)),
+    r.via && el("small", {}, "Via: ", el("bdi", {}, r.via)),
+    r.erased &&
       el(
-        "div",
+        "small",
         {},
-        ways[r.way] ?? r.way,
-        r.perhaps && " ",
-        r.perhaps && badge("Possibly", "warn"),
-        r.versions && el("small", {}, (r.versions.length > 1 ? "Versions " : "Version ") + r.versions.join(", ")),
-        r.purpose && el("small", {}, "Purpose: ", el("bdi", {}, r.purpose)),
-        r.via && el("small", {}, "Via: ", el("bdi", {}, r.via)),
-        r.erased &&
-          el(
-            "small",
-            {},
-            "A removal has erased the question and any purpose." +
-              (r.perhaps ? " It may have been about other messages." : ""),
-          ),
-        r.way === "administrator" && !r.purpose && !r.erased && el("small", {}, "Without a purpose"),
+        "A removal has erased the question and any purpose." +
+          (r.perhaps ? " It may have been about other messages." : ""),
       ),
-  },
-  { title: "First", cell: (r) => stamp(r.first) },
-  { title: "Last", cell: (r) => r.last !== r.first && stamp(r.last) },
-  { title: "Times", number: true, cell: (r) => number(r.times) },
+    r.way === "administrator" && !r.purpose && !r.erased && el("small", {}, "Without a purpose"),
+  );
+
+/** @param {any[]} all the ways of one person, the earliest first */
+function lastTime(all) {
+  const last = all.map((r) => r.last).reduce((a, b) => (Date.parse(b) > Date.parse(a) ? b : a));
+  return last !== all[0].first && stamp(last);
+}
+
+/** @type {import("./parts.js").Column[]} each row has all the ways of one person */
+const columns = [
+  { title: "Person", cell: ([r]) => el("div", {}, el("strong", {}, actor(r)), el("small", {}, called(r.by))) },
+  { title: "How", cell: (all) => el("div", {}, ...all.map(how)) },
+  { title: "First", cell: ([r]) => stamp(r.first) },
+  { title: "Last", cell: lastTime },
+  { title: "Times", number: true, cell: (/** @type {any[]} */ all) => number(all.reduce((n, r) => n + r.times, 0)) },
 ];
+
+/** @param {any[]} readers @returns {any[][]} the rows of each person, in the order of their first */
+function byPerson(readers) {
+  const people = new Map();
+  readers.forEach((r) => people.set(r.by, [...(people.get(r.by) ?? []), r]));
+  return [...people.values()];
+}
 
 const meaning =
   "The audit log says what was sent to a person’s device, not whether it arrived or was looked at. “Possibly” " +
@@ -88,12 +103,8 @@ export async function showReaders(view) {
   const subject = file
     ? { file }
     : { id: id || "", since: startOf(query.get("since")), until: endOf(query.get("until")) };
-  const list = paged(
-    "Who saw it",
-    columns,
-    (skip, result_size) => look(path, { ...subject, skip, result_size }, signal),
-    "The audit log names nobody.",
-  );
+  const { rows: readers } = await look(path, subject, signal);
+  const list = pagesOf("Who saw it", columns, byPerson(readers), "The audit log names nobody.");
   main.append(
     card(
       "Who saw " + what,

@@ -154,13 +154,29 @@ async function ask(method, path, options) {
   }
 }
 
+/**
+ * warningsIn returns the warnings of an answer one by one. The browser has joined them with commas.
+ * @param {Headers} headers
+ */
+export function warningsIn(headers) {
+  let rest = headers.get("Parley-Warning") ?? "";
+  const lengths = headers.get("Parley-Warning-Lengths")?.split(",").map(Number) ?? (rest ? [rest.length] : []);
+  return lengths.map((length) => {
+    const warning = rest.slice(0, length);
+    rest = rest.slice(length).replace(/^, ?/u, "");
+    return warning.replace(/\\u([\da-f]{4})|\\U(00(?:0[\da-f]|10)[\da-f]{4})/gu, (_, short, long) =>
+      String.fromCodePoint(parseInt(short ?? long, 16)),
+    );
+  });
+}
+
 /** @param {string} path @param {Query} [query] @param {AbortSignal} [signal] @returns {Promise<any>} */
 export const get = async (path, query, signal) => (await ask("GET", path, { query, signal })).json();
 
 /**
  * some returns a part of a list, and the length of the whole.
  * @param {string} path @param {Query} [query] @param {AbortSignal} [signal]
- * @returns {Promise<{rows: any[], total: number, warning: string | null, after: string}>} after: a cursor for more
+ * @returns {Promise<{rows: any[], total: number, warnings: string[], after: string}>} after: a cursor for more
  */
 export async function some(path, query, signal) {
   const r = await ask("GET", path, { query, signal });
@@ -168,7 +184,7 @@ export async function some(path, query, signal) {
   return {
     rows,
     total: Number(r.headers.get("Parley-Total") ?? rows.length),
-    warning: r.headers.get("Parley-Warning"),
+    warnings: warningsIn(r.headers),
     after: new URLSearchParams(r.headers.get("Parley-More") ?? "").get("after") ?? "",
   };
 }
@@ -186,11 +202,11 @@ export const second = {
   waits: (problem) => Promise.reject(problem),
 };
 
-/** @type {WeakMap<object, string>} */
+/** @type {WeakMap<object, string[]>} */
 const warnings = new WeakMap();
 
-/** @param {object} answer of send @returns the warning that came with it, or an empty text */
-export const warningOf = (answer) => warnings.get(answer) ?? "";
+/** @param {object} answer of send @returns the warnings that came with it */
+export const warningsOf = (answer) => warnings.get(answer) ?? [];
 
 /**
  * send returns the answer to a change. It throws Waits if the change has only been asked for.
@@ -200,10 +216,7 @@ export async function send(method, path, body, query) {
   try {
     const response = await ask(method, path, { body, query });
     const answer = await response.json();
-    const warning = response.headers.get("Parley-Warning");
-    if (warning) {
-      warnings.set(answer, warning);
-    }
+    warnings.set(answer, warningsIn(response.headers));
     return answer;
   } catch (e) {
     if (e instanceof Problem && e.code === "waits_for_approval") {

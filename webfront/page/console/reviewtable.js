@@ -85,7 +85,7 @@ async function results(filter, signal) {
     page = await load(page.after);
     const added = [...draw(page.rows).querySelectorAll("tbody tr")];
     list.querySelector("tbody")?.append(...added);
-    more.before(...leftOut(page.warning));
+    more.before(...leftOut(page.warnings));
     showSize();
     return { first: added[0], more: Boolean(page.after) };
   });
@@ -95,7 +95,7 @@ async function results(filter, signal) {
   return el(
     "div",
     { class: "stack" },
-    ...leftOut(page.warning),
+    ...leftOut(page.warnings),
     page.rows.length > 0 && el("div", { class: "choices" }, size, ...uses),
     (page.rows.some(isReport) || Boolean(page.after)) && banner("", beforePassingOn),
     list,

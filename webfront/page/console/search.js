@@ -164,14 +164,14 @@ export async function hits(values, signal, matter) {
     oldest_first: order === "oldest" || "",
     ...(matter && { hold: matter.hold, purpose: matter.purpose }),
   };
-  const { rows, total, warning } = await look("/messages/page", question, signal);
+  const { rows, total, warnings } = await look("/messages/page", question, signal);
   const status = el("p", { class: "grow", role: "status" });
   const onlyMessages = total === rows.length && !rows.some((h) => h.kind);
   const amount = onlyMessages ? messages(total) : counting(total, "result");
   const first = order === "oldest" ? "oldest" : "newest";
   const said = total === 0 ? "No message matches." : `Found ${amount}, ${first} first.`;
   requestAnimationFrame(() => status.append(said)); // screen readers say what changes in a status
-  const plainWords = warning?.includes("searched for as plain words");
+  const plainWords = warnings.some((text) => text.includes("searched for as plain words"));
   if (total === 0) {
     status.className = "unseen";
     const none = plainWords
@@ -181,7 +181,7 @@ export async function hits(values, signal, matter) {
           "It was not understood as a query with operators, and no message has all its words.",
         )
       : empty("search", "Nothing was found", advice(filter));
-    return el("div", {}, status, ...leftOut(warning), none);
+    return el("div", {}, status, ...leftOut(warnings), none);
   }
   const marked = match_clause || plainWords ? filter.toLowerCase() : filter; // in lower case, operators are words
   const list = el(
@@ -200,7 +200,7 @@ export async function hits(values, signal, matter) {
   more.hidden = total <= rows.length;
   const steps = matter ? { links: [], note: null } : nextSteps(values, rows, total, Boolean(plainWords));
   const next = el("div", { class: "choices" }, status, csvButton("/messages/page", question), ...steps.links);
-  return el("div", { class: "stack" }, ...leftOut(warning), next, steps.note, list, more);
+  return el("div", { class: "stack" }, ...leftOut(warnings), next, steps.note, list, more);
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   action,
   badge,
   banner,
+  called,
   card,
   count,
   done,
@@ -20,7 +21,6 @@ import {
   number,
   pagesOf,
   person,
-  plain,
   table,
   tabs,
 } from "./parts.js";
@@ -146,7 +146,7 @@ function showWall({ main, signal }, w) {
       facts([
         ["Between", side(w.between)],
         ["And", side(w.and)],
-        ["Put up", el("span", {}, stamp(w.set_at), " by ", el("bdi", {}, plain(w.set_by).replace(/^admin:/u, "")))],
+        ["Put up", el("span", {}, stamp(w.set_at), " by ", el("bdi", {}, called(w.set_by)))],
       ]),
       above(w.readers),
     ),

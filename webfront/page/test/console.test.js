@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { blame } from "../console/blame.js";
-import { fieldsOf, learn } from "../console/described.js";
+import { beyondDefaults, defaultsOf, fieldsOf, learn } from "../console/described.js";
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
 import { causes, verdict, withoutBarrierCommands } from "../console/overview.js";
 import { literal } from "../console/parts.js";
 import { selectors } from "../console/removal.js";
-import { address, at, Problem } from "../console/request.js";
+import { address, at, Problem, warningsIn } from "../console/request.js";
 
 test("a removal sends only the fields that are filled in", () => {
   assert.deepEqual(selectors({ filter: "", user_uri: [], start_date: "", end_date: "" }), {});
@@ -220,4 +220,21 @@ test("a problem has its cause", () => {
     const problem = new Problem(refusal);
     assert.deepEqual([problem.cause, problem.subject], [cause, subject]);
   }
+});
+
+test("warnings are told apart although they have commas", () => {
+  const warnings = ["a, b", "pr\\u00e4mie, \\U0001f333", "c"];
+  const headers = new Headers(warnings.map((text) => ["Parley-Warning", text]));
+  assert.equal(warningsIn(headers).length, 1, "a node of 0.7 does not send the lengths");
+  headers.set("Parley-Warning-Lengths", warnings.map((text) => text.length).join(","));
+  assert.deepEqual(warningsIn(headers), ["a, b", "prämie, 🌳", "c"]);
+  assert.deepEqual(warningsIn(new Headers()), []);
+});
+
+test("a request has only what differs from the defaults in the API's description", async () => {
+  const parameters = [{ name: "wide", schema: { "x-default": true } }, { name: "extra", schema: {} }, { $ref: "key" }];
+  await learn({ paths: { "/x": { get: { parameters } } }, components: { schemas: {} } });
+  assert.deepEqual(defaultsOf("GET", "/x"), { wide: true });
+  assert.deepEqual(beyondDefaults("GET", "/x", { wide: true, extra: false, user: "ann" }), { user: "ann" });
+  assert.deepEqual(beyondDefaults("GET", "/x", { wide: false, extra: true }), { wide: false, extra: true });
 });
