@@ -84,6 +84,7 @@ const (
 	KindFormatRaised             Kind = 86
 	KindCommandKeySet            Kind = 87
 	KindVotersChosen             Kind = 88
+	KindForwardsRecorded         Kind = 96
 	KindSignedIn                 Kind = 100
 	KindSignedOut                Kind = 101
 	KindSignInsRefused           Kind = 102
@@ -247,6 +248,7 @@ var declaredKinds = []row{
 	rowOf[FormatRaised](),
 	rowOf[CommandKeySet](),
 	rowOf[VotersChosen](),
+	rowOf[ForwardsRecorded](),
 	rowOf[SignedIn](),
 	rowOf[SignedOut](),
 	rowOf[SignInsRefused](),
@@ -560,6 +562,9 @@ func (*CommandKeySet) Kind() Kind { return KindCommandKeySet }
 
 // Kind implements Event.
 func (*VotersChosen) Kind() Kind { return KindVotersChosen }
+
+// Kind implements Event.
+func (*ForwardsRecorded) Kind() Kind { return KindForwardsRecorded }
 
 // Kind implements Event.
 func (*SignedIn) Kind() Kind { return KindSignedIn }
@@ -1439,6 +1444,19 @@ func (m *FormerAddressImported) Code(c *wire.Coder) {
 	wire.Str(c, 4, &m.DisplayName)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *Forward) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	c.Sub(2, m.Message.Code)
+	c.Bool(3, &m.Imported)
+	wire.Subs(c, 4, &m.Originals, (*Original).Code)
+}
+
+func (m *ForwardsRecorded) code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Forwards, (*Forward).Code)
+	wire.Uint(c, 2, &m.Scanned)
+}
+
 func (m *GroupChanged) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Group)
 	c.Sub(2, m.Info.Code)
@@ -1732,6 +1750,14 @@ func (m *Origin) Code(c *wire.Coder) {
 	wire.Str(c, 7, &m.Entry)
 	wire.Int(c, 8, &m.PasswordChanged)
 	wire.Int(c, 9, &m.HomeChanged)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *Original) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.MessageID)
+	wire.Subs(c, 3, &m.Versions, (*Posting).Code)
+	c.Bool(4, &m.Unresolved)
 }
 
 func (m *Parted) code(c *wire.Coder) {

@@ -7,6 +7,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/forwards"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/coverage"
 	"parley/projections/chat/internal/oversight"
@@ -1668,9 +1669,42 @@ func (s *State) KeepEpoch() event.Offset {
 	return s.state.KeepEpoch()
 }
 
-// Keeps returns what the active holds keep in a room.
+// ForwardOf returns the message of an event with those of its targets whose rooms its author may read in this state.
+// The originals are unresolved, and need not exist.
+func (s *State) ForwardOf(e *event.Envelope, targets []forwards.Target) event.Forward {
+	return s.state.ForwardOf(e, targets)
+}
+
+// Forwards returns which messages link to which, to be read only.
+func (s *State) Forwards() *forwards.Table {
+	return s.state.Forwards()
+}
+
+// LacksForwards reports whether some forwards are not recorded or not resolved yet.
+func (s *State) LacksForwards() bool {
+	return s.state.LacksForwards()
+}
+
+// ShowsMessages reports whether a user may read the stored messages of a room.
+func (s *State) ShowsMessages(room event.RoomID, user event.Principal) bool {
+	return s.state.ShowsMessages(room, user)
+}
+
+// Unscanned returns the events from before format 0.8 whose messages have yet to be searched for links. Both results
+// are 0 if there are none.
+func (s *State) Unscanned() (first, last event.Offset) {
+	return s.state.Unscanned()
+}
+
+// Keeps returns what the active holds keep in a room: the messages that they cover, and the originals of the forwards
+// that they keep anywhere. The entries of a hold follow each other.
 func (s *State) Keeps(room event.RoomID) []event.Keep {
 	return s.state.Keeps(room)
+}
+
+// KeepsOfOriginals returns the part of Keeps that follows from the recorded forwards.
+func (s *State) KeepsOfOriginals(room event.RoomID) []event.Keep {
+	return s.state.KeepsOfOriginals(room)
 }
 
 // KeepsAt returns all that is kept in a room at a time: by holds, and by the shortest retention.

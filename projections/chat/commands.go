@@ -102,6 +102,7 @@ var commands = []row{
 
 	command(72, admins(roles.HoldChange), rooms.Decider.SetHold),
 	command(76, admins(roles.PoolItself), rooms.Decider.ResolveHold),
+	command(96, admins(roles.PoolItself), rooms.Decider.RecordForwards),
 	command(73, admins(roles.HoldChange), rooms.Decider.ReleaseHold),
 	command(77, admins(roles.HoldChange), rooms.Decider.SetHoldTerms),
 	command(78, admins(roles.HoldChange), rooms.Decider.SetHoldMarks),

@@ -10,6 +10,7 @@ import (
 	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/rules/content"
 	"parley/projections/chat/internal/rules/guests"
+	"parley/projections/chat/internal/rules/rooms"
 	"parley/projections/chat/internal/rules/walls"
 	"parley/projections/chat/internal/state"
 )
@@ -53,6 +54,10 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 	}
 	if len(stopped) > 0 { // first, because the caller gets the offset of the last event
 		out.Events = append(stopped, out.Events...)
+	}
+	if err == nil { // it counts the offsets, so no event may be inserted afterwards
+		d := rooms.Decider{Decider: &rules.Decider{State: &s.state, Env: env, Origin: r.Origin}}
+		out.Events = d.WithForwards(out.Events, r.Command)
 	}
 	content.LinkReadings(out.Events, s.Offset())
 	if n := len(out.Events); n > 0 && event.FollowsItsText(out.Events[n-1].Event) {

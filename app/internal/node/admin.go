@@ -47,7 +47,11 @@ func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, er
 			return chat.Outcome{}, err
 		}
 	}
-	return p.n.Do(ctx, r)
+	out, err := p.n.Do(ctx, r)
+	if _, ok := r.Command.(*chat.FinishUpgrade); ok && err == nil {
+		p.n.awaitForwards(ctx)
+	}
+	return out, err
 }
 
 // State returns the newest snapshot.

@@ -129,6 +129,8 @@ func (n *Node) complianceJobs() []jobs.Job {
 		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
 			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
 			LeaderOnly: true, Confidential: true, Run: n.completeHolds()},
+		{Name: "forwards", Does: "records the forwards among imported messages and those of earlier releases",
+			Every: fourTimesASecond, HangsAfter: jobs.Never, LeaderOnly: true, Run: n.completeForwards},
 		{Name: policycache.Job, Does: "compiles the terms of content policies",
 			Every: time.Second, Confidential: true, Run: n.agent.CompilePolicies},
 		{Name: "review-periods", Does: "closes the review periods of supervisions",

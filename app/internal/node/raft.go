@@ -161,6 +161,7 @@ func (n *Node) Submit(r chat.Request, done func(chat.Outcome, error)) {
 		named.Links = n.files.Links(ctx, n.views.State().Domain(), post.Links)
 		r.Command = &named
 	}
+	r.Command = n.withOriginals(r.By, r.Command)
 	answered := n.tracer.Receive(&r)
 	s := &submitted{answered: make(chan struct{})}
 	n.newest.Store(s)

@@ -228,6 +228,9 @@ func everyKind() []event.Event {
 		&event.InvitationSettled{User: "sip:bob@contoso.test", Outcome: event.InvitationRefused},
 		&event.MailboxNoted{User: "sip:bob@contoso.test", Refusal: "550 5.1.1 no such user"},
 		&event.ChatForbidden{Users: []event.Principal{"sip:bob@contoso.test"}},
+		&event.ForwardsRecorded{Forwards: []event.Forward{{Room: room,
+			Message:   event.Posting{MessageRef: event.MessageRef{MessageID: 42, Offset: 48}, By: "sip:bob@contoso.test"},
+			Originals: []event.Original{{Room: room, MessageID: 41, Unresolved: true}}}}},
 	}
 }
 

@@ -41,7 +41,7 @@ var markKinds = []event.Kind{
 var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindJoined, event.KindParted, event.KindPosted, event.KindMessageImported, event.KindHistoryRead,
 	event.KindReacted, event.KindPinned, event.KindFileUploaded, event.KindFilesRemoved, event.KindFileRead,
-	event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
+	event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden, event.KindForwardsRecorded,
 	event.KindInvited, event.KindInvitationsRead, event.KindPreferencesSet, event.KindContactsChanged,
 	event.KindStatusPublished, event.KindPushSubscribed, event.KindReceived,
 	event.KindSidebarSet, event.KindTopicFeedSeen,

@@ -230,6 +230,16 @@ func (m *OrderErasure) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *OriginalLookup) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.ID)
+	wire.Uint(c, 3, &m.First)
+	wire.Subs(c, 4, &m.Versions, (*event.Posting).Code)
+	wire.Uint(c, 5, &m.Seen)
+	wire.Uint(c, 6, &m.LastMessage)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *OweInvitation) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	c.Bool(2, &m.Provider)
@@ -292,6 +302,14 @@ func (m *RecordFileRead) Code(c *wire.Coder) {
 	c.Sub(10, m.Matches.Code)
 	wire.Int(c, 11, &m.UploadedAt)
 	c.Bool(12, &m.IsMedia)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *RecordForwards) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Forwards, (*event.Forward).Code)
+	wire.Subs(c, 2, &m.Lookups, (*OriginalLookup).Code)
+	wire.Uint(c, 3, &m.Seen)
+	wire.Uint(c, 4, &m.Scanned)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -88,6 +88,8 @@ type Holds struct {
 	resolutions   table.Keyed[string, Resolution] // one for each active hold with rooms
 	received      table.Tupled[receivedRoom]
 	corrections   table.Keyed[string, correction]
+
+	narrowed event.Offset // see SetNarrowed
 }
 
 // Prefixes are the row prefixes of the tables.
@@ -123,6 +125,7 @@ func (h *Holds) Copy() Holds {
 	return Holds{
 		table.Copy(h.rows), table.Copy(h.moves), table.Copy(h.trails), table.Copy(h.found),
 		table.Copy(h.conversations), table.Copy(h.resolutions), table.Copy(h.received), table.Copy(h.corrections),
+		h.narrowed,
 	}
 }
 
@@ -132,9 +135,19 @@ func (h *Holds) Hold(name string) (Hold, bool) { return h.rows.Value(name) }
 // All returns all holds, by name, also those that were released.
 func (h *Holds) All() iter.Seq[Hold] { return h.rows.All() }
 
+// AnyActive reports whether there is a hold that is not released.
+func (h *Holds) AnyActive() bool {
+	_, _, found := h.found.Min()
+	return found
+}
+
+// SetNarrowed notes the last event from which the holds keep less, because missing forwards were recorded.
+func (h *Holds) SetNarrowed(at event.Offset) { h.narrowed = at }
+
 // Epoch returns the offset of the newest event about holds. As long as it stays the same, what they keep changes only
-// when a room moves, or grows when a custodian reads or the clock is corrected.
-func (h *Holds) Epoch() (newest event.Offset) {
+// when a room moves, or grows when a custodian reads, a message is forwarded or the clock is corrected.
+func (h *Holds) Epoch() event.Offset {
+	newest := h.narrowed
 	h.rows.Scan(func(r *Hold) bool {
 		newest = max(newest, r.Revision)
 		return true

@@ -135,7 +135,7 @@ func tooFast(o *chat.Origin, limit string, early event.Time) error {
 // cost returns the budget that pays for a command, and how much.
 func cost(events []event.Draft) (budget int, n event.Time) {
 	kind := events[0].Event.Kind()
-	precedes := kind == event.KindThreadMarked || kind == event.KindWallRefused
+	precedes := kind == event.KindThreadMarked || kind == event.KindWallRefused || kind == event.KindForwardsRecorded
 	if precedes && len(events) > 1 { // the events of the command itself follow
 		return cost(events[1:])
 	}

@@ -55,7 +55,7 @@ func MaySearchFile(st *chat.State, file *files.File, user event.Principal) bool 
 
 // Searchable reports whether a user's search may find messages of a room.
 func Searchable(st *chat.State, room event.RoomID, user event.Principal) bool {
-	return st.Rights(room, user).ReadHistory && st.ShowsHistory(room)
+	return st.ShowsMessages(room, user)
 }
 
 // SearchableBy returns Searchable for one user, with a cache. The function is not safe for concurrent use.

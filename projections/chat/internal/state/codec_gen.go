@@ -281,6 +281,9 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 60, &m.LastFileRead)
 	wire.Uint(c, 61, &m.FilesRevision)
 	wire.Uints(c, 62, &m.readingSwitches)
+	wire.Uint(c, 70, &m.scanned)
+	wire.Uint(c, 71, &m.scanEnd)
+	wire.Uint(c, 72, &m.holdsNarrowed)
 }
 
 func (m *milestone) code(c *wire.Coder) {

@@ -53,6 +53,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldClaimNotes(&e, save)
 	s.foldMonitoringNotice(&e, save)
 	s.foldPins(&e, save)
+	s.forwardTable.Follow(save, &e)
 	s.foldUserMail(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
@@ -91,7 +92,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.CommandKeySet: // see Fold
 		return nil
 	case *event.FormatRaised:
-		hadPositions := s.Uses(event.Format06)
+		hadPositions, hadForwards := s.Uses(event.Format06), s.Uses(event.Format08)
 		if err := s.setFormat(v.Format, e.Offset); err != nil {
 			return err
 		}
@@ -100,6 +101,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		s.migratePushSettings(save)
 		if !hadPositions {
 			s.migratePositions(save)
+		}
+		if !hadForwards && s.Uses(event.Format08) {
+			s.beginScan(e.Offset)
 		}
 		return nil
 	case *event.DeletionPaused:
@@ -238,6 +242,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.messagesHidden(e, v, save)
 	case *event.MessagesPurged:
 		return s.messagesPurged(e, v, save)
+	case *event.ForwardsRecorded:
+		s.forwardsRecorded(e, v, save)
+		return nil
 	case *event.MessageReported:
 		s.messageReported(e)
 		return nil

@@ -16,14 +16,6 @@ func (s *State) KeepsOfUploads(room event.RoomID) []event.Keep {
 // Holds returns the legal holds, to be read only.
 func (s *State) Holds() *holds.Holds { return &s.HoldTable }
 
-// Keeps returns what the active holds keep in a room.
-func (s *State) Keeps(room event.RoomID) []event.Keep {
-	if r := s.RoomTable.Get(room); r != nil {
-		return s.HoldTable.KeepsOf(room, r.Info.Category)
-	}
-	return nil
-}
-
 // holdChangedBy returns the hold that an event sets or releases, as it is before the event. It returns nil for other
 // events.
 func (s *State) holdChangedBy(e *event.Envelope) *holds.Hold {

@@ -6,6 +6,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/feeds"
+	"parley/projections/chat/forwards"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/approvalnotes"
 	"parley/projections/chat/internal/oversight"
@@ -52,6 +53,7 @@ type State struct {
 	Box           invites.Box
 	HoldTable     holds.Holds // legal holds, and what they need to know of messages
 	promises      table.Keyed[event.RoomID, promises]
+	forwardTable  forwards.Table
 
 	Personal   personal.Book // preferences and contact lists
 	Profiles   personal.Profiles
@@ -135,6 +137,9 @@ type head struct {
 	FilesRevision event.Offset `wire:"61"` // as files.Files.Revision, from format 0.7 on
 
 	readingSwitches []event.Offset `wire:"62"` // the events that turned the reading of files on and off, in turn
+
+	scanned, scanEnd event.Offset `wire:"70,71"` // see Unscanned
+	holdsNarrowed    event.Offset `wire:"72"`    // see holds.Holds.SetNarrowed
 }
 
 // NewState returns the state before the first event.
@@ -195,6 +200,8 @@ func NewState() *State {
 
 		monitoringNotice: table.NewKeyed(rowMonitoringNotice, 0, (*MonitoringNotice).key, (*MonitoringNotice).code),
 		acceptances:      table.NewKeyed(rowAcceptance, skipScheme, (*Acceptance).key, (*Acceptance).code),
+
+		forwardTable: forwards.New(rowForward, rowOriginal),
 
 		accessHistories: historyTable{table.NewDict[storedHistory]()},
 		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
@@ -279,6 +286,7 @@ func (s *State) CopyTo(c *State) {
 	c.owedInvitations = table.Copy(s.owedInvitations)
 	c.mailRecords = table.Copy(s.mailRecords)
 	c.HoldTable = s.HoldTable.Copy()
+	c.forwardTable = s.forwardTable.Copy()
 	c.promises = table.Copy(s.promises)
 	c.accessHistories.rows = table.Copy(s.accessHistories.rows)
 	c.milestones = table.Copy(s.milestones)

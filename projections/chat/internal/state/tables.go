@@ -103,6 +103,9 @@ const (
 	rowMonitoringNotice byte = 83
 	rowAcceptance       byte = 84
 
+	rowForward  byte = 63
+	rowOriginal byte = 64
+
 	rowAccessHistory byte = 86
 	rowMilestones    byte = 87
 
@@ -142,6 +145,7 @@ func (s *State) tables() map[byte]table.Rows {
 	}
 	all[rowAccessHistory], all[rowMilestones] = s.accessHistories, s.milestones
 	all[rowPins] = s.pinboards
+	all[rowForward], all[rowOriginal] = s.forwardTable.Rows()
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
 	all[rowPromises] = s.promises
 	all[rowOwedInvitation], all[rowMailRecord] = s.owedInvitations, s.mailRecords
@@ -287,6 +291,8 @@ func (s *State) reindex() error {
 	})
 	s.PeopleTable.Link(s.userText())
 	s.HoldTable.Link(&s.PeopleTable)
+	s.HoldTable.SetNarrowed(s.Head.holdsNarrowed)
+	s.forwardTable.Reindex()
 	s.indexWalls()
 	s.timeCrossings()
 	s.AccountsChanged, s.lastAccountChange = s.Head.Offset, nil

@@ -322,6 +322,9 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 			held.Name(name)
 		}
 	}
+	for _, name := range holds.Names(d.State.KeepsOfOriginals(c.ID)) { // a forward needs no new revision either
+		held.Name(name)
+	}
 	hasUnlogged := d.State.HoldTable.Trail(c.ID).First.MessageID != 0
 	if hasUnlogged && !c.ReadUnlogged {
 		for _, name := range holds.Names(keeps) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
@@ -39,6 +40,8 @@ type Post struct {
 	Links []event.Link
 
 	Followers []event.Principal // of a reply: who follows its thread from now on
+
+	Originals []chatcmd.OriginalLookup // of its links to messages; the node that submits the command sets them
 }
 
 func (m *Post) Code(c *wire.Coder) {
@@ -50,6 +53,7 @@ func (m *Post) Code(c *wire.Coder) {
 	wire.Str(c, 6, &m.Title)
 	wire.Subs(c, 7, &m.Links, (*event.Link).Code)
 	wire.Strs(c, 8, &m.Followers)
+	wire.Subs(c, 9, &m.Originals, (*chatcmd.OriginalLookup).Code)
 	m.CodeTraits(c)
 }
 
