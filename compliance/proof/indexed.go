@@ -83,7 +83,7 @@ func newIndexCheck(p *Proof, in io.Reader) (*indexCheck, error) {
 		return nil, err
 	}
 	x := &indexCheck{events: index.Events{}, scene: contents.NewScene()}
-	upToCheckpoint := &Proof{Format: p.Format, First: p.First, Last: event.Offset(p.Size)}
+	upToCheckpoint := numberedEvents(p.First, event.Offset(p.Size))
 	for e, err := range upToCheckpoint.records(io.LimitReader(in, length)) {
 		if err != nil {
 			return nil, err
