@@ -119,6 +119,9 @@ func (d *Draft) Size() (int, error) {
 	} else if d.Salted {
 		n += saltBytes
 	}
+	if d.Concealed {
+		n += sha256.Size + saltBytes
+	}
 	return n, err
 }
 
@@ -405,6 +408,9 @@ type stored struct {
 	kind      Kind
 	bodyHash  []byte
 	labelHash []byte
+
+	assignmentHash []byte
+	sealedMatches  []byte // from the label
 }
 
 // Code reads the fields. encoder.encode writes them.
@@ -419,6 +425,7 @@ func (s *stored) Code(c *wire.Coder) {
 		s.labelHash = sum
 	}
 	c.Raw(6) // the salt of an event without parts
+	s.assignmentHash = c.Raw(7)
 }
 
 // decode reads the event at a position with c, which is reused.
@@ -430,13 +437,14 @@ func (e *Entry) decode(c *wire.Coder, i int) (Draft, error) {
 	if err := e.vouched(i, s.bodyHash); err != nil {
 		return Draft{}, err
 	}
-	return s.draft, e.decodeBody(c, i, &s.draft)
+	return s.draft, e.decodeBody(c, i, &s)
 }
 
 // decodeBody reads the body of the event at a position into the draft, unless it has none or it is erased.
-func (e *Entry) decodeBody(c *wire.Coder, i int, d *Draft) error {
+func (e *Entry) decodeBody(c *wire.Coder, i int, s *stored) error {
+	d := &s.draft
 	if _, unknown := d.Event.(*Unknown); !unknown && e.bodies[i] != nil && !e.erased[i] {
-		if err := readBody(c, e.bodies[i], d.Event); err != nil {
+		if err := readBody(c, e.bodies[i], s.sealedMatches, d.Event); err != nil {
 			return fmt.Errorf("the content of event %d (%s) cannot be read: %w", e.Base+Offset(i), d.Event.Kind(), err)
 		}
 	}
@@ -449,7 +457,7 @@ func (e *Entry) decodeLabelled(c *wire.Coder, i int) (s stored, err error) {
 		err = e.labelVouched(i, s.labelHash)
 	}
 	if err == nil && s.labelHash != nil {
-		if err = readLabel(c, e.labels[i], s.draft.Event); err != nil {
+		if s.sealedMatches, err = readLabel(c, e.labels[i], &s.draft.Meta, s.draft.Event); err != nil {
 			err = fmt.Errorf("the names of event %d (%s) cannot be read: %w", e.Base+Offset(i), s.kind, err)
 		}
 	}

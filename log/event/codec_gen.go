@@ -1707,6 +1707,7 @@ func (m *Meta) code(c *wire.Coder) {
 	c.Fixed(4, m.Command[:])
 	c.Bool(5, &m.Salted)
 	wire.Int(c, 6, &m.Ahead)
+	c.Bool(7, &m.Concealed)
 }
 
 func (m *MonitoringNoticeAccepted) code(c *wire.Coder) {

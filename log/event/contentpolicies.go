@@ -1,5 +1,7 @@
 package event
 
+import "parley/log/wire"
+
 import (
 	"slices"
 	"strings"
@@ -140,8 +142,23 @@ type PolicyMatch struct {
 	Term     string `wire:"3"` // as the policy has it
 }
 
+// PostedMatch says that a message matched content policies. Its fields are those of ContentMatched.
+type PostedMatch struct {
+	Outcome MatchOutcome // never OutcomeBlocked
+	Written string
+	Matches []PolicyMatch `json:",omitempty"` // erased with the body
+}
+
+func (m *PostedMatch) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Outcome)
+	wire.Str(c, 2, &m.Written)
+}
+
+func (m *PostedMatch) codeBody(c *wire.Coder) { wire.Subs(c, 3, &m.Matches, (*PolicyMatch).Code) }
+
 // ContentMatched says that a text of Meta.By matched content policies. The previous event contains that text, unless it
-// was blocked. A match is no event of the room, so Meta.Room is empty.
+// was blocked. A match is no event of the room, so Meta.Room is empty. From Format08 on, a posted message has its match
+// in itself.
 //
 //wiregen:kind 192
 type ContentMatched struct {
@@ -173,12 +190,40 @@ func (*ContentMatched) traits() KindTraits {
 	}
 }
 
-// ItemOffset returns the offset of the review item that a match at an offset leads to.
-func (e *ContentMatched) ItemOffset(own Offset) Offset {
-	if e.Outcome == OutcomeBlocked {
-		return own
+// MatchOf returns the policy match that an event records, and the offset of the review item that it leads to. The
+// event is a ContentMatched or a flagged post. For all others match is nil.
+func MatchOf(e *Envelope) (match *ContentMatched, item Offset) {
+	switch v := e.Event.(type) {
+	case *ContentMatched:
+		if v.Outcome == OutcomeBlocked {
+			return v, e.Offset
+		}
+		return v, e.Offset - 1
+	case *Posted:
+		if v.Match != nil {
+			return &ContentMatched{
+				Outcome: v.Match.Outcome, Supervisions: v.Supervisions, ForRoom: e.Room, MessageID: v.MessageID,
+				Written: v.Match.Written, Matches: v.Match.Matches,
+			}, e.Offset
+		}
 	}
-	return own - 1
+	return nil, 0
+}
+
+// IsFlaggedPost reports whether an event is a post that has its policy match in itself.
+func IsFlaggedPost(e Event) bool {
+	posted, ok := e.(*Posted)
+	return ok && posted.Match != nil
+}
+
+// AsMatch returns a flagged post as a ContentMatched with the same offset, for readers who ask for that kind. It
+// returns other events as they are.
+func AsMatch(e Envelope) Envelope {
+	if IsFlaggedPost(e.Event) {
+		e.Event, _ = MatchOf(&e)
+		e.Room = ""
+	}
+	return e
 }
 
 // FollowsItsText reports whether an event is the match of a text that was stored. The author must not learn of it, so

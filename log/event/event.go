@@ -115,6 +115,8 @@ type Meta struct {
 	Command CommandID `wire:"4"` // the command that caused it
 	// it is stored as format 0.3 says: its texts and names are hidden behind salted hashes
 	Salted bool `wire:"5" json:",omitempty"`
+	// it is stored as format 0.8 says: only its label shows supervisions and policy matches; see IsConcealable
+	Concealed bool `wire:"7" json:",omitempty"`
 	// by how much the time of its entry is ahead of its true time, after a ClockCorrected; since format 0.5
 	Ahead Time `wire:"6" json:",omitempty"`
 }

@@ -73,6 +73,14 @@ func goldens() []golden {
 		{Meta: meta, Event: &Joined{Endpoint: "e2"}},
 		{Meta: meta, Event: &MessagesRemoved{Replaced: true, Text: "gone", Query: Query{Text: "yes"}}},
 	}}
+	meta = fullMeta
+	meta.Salted, meta.Concealed = true, true
+	concealed := Batch{Base: 9, At: at, Prev: prev, Events: []Draft{{Meta: meta, Event: &Posted{MessageID: 1, Text: "no"}}}}
+	concealed.Salts = strings.NewReader(strings.Repeat("0123456789abcdefghijklmnopq", 9))
+	for _, k := range []Kind{KindPosted, KindContentMatched, KindMessagesShown, KindMessageReviewed} {
+		concealed.Events = append(concealed.Events, Draft{Meta: meta, Event: full(k)})
+	}
+	out = append(out, golden{name: "batch-concealed", batch: concealed})
 	return append(out, golden{name: "batch-compressed", batch: mixed},
 		golden{name: "batch-salted", exact: true, batch: salted},
 		golden{name: "batch-erased", batch: mixed, erasing: true},

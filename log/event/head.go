@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"parley/log/wire"
 )
@@ -14,6 +15,9 @@ type Head struct {
 	BodyHash  []byte // SHA-256 of the body; nil: the event has none
 	LabelHash []byte // the same for the label
 	Newer     bool   // its kind, or a field in what was read of it, is not known to this version
+
+	AssignmentHash []byte // SHA-256 of the assignment of a concealed event; nil: it has none
+	sealedMatches  []byte // from the label of a flagged post
 }
 
 // ParseHead decodes the stored bytes of one event without label and body. An auditor can check it against a hash without
@@ -35,6 +39,9 @@ func ParseHead(o Offset, at Time, stored []byte) (Head, error) {
 	if s.labelHash != nil {
 		h.LabelHash = append([]byte(nil), s.labelHash...)
 	}
+	if len(s.assignmentHash) > 0 {
+		h.AssignmentHash = append([]byte(nil), s.assignmentHash...)
+	}
 	return h, nil
 }
 
@@ -53,18 +60,35 @@ func (e *Envelope) RecordHash() [sha256.Size]byte {
 }
 
 // Open reads the body of the event, which must have the hash that the event names. It must be called only once.
-func (h *Head) Open(body []byte) error { return h.open(body, h.BodyHash, readBody) }
+// A flagged post gets its terms only if OpenLabel was called before.
+func (h *Head) Open(body []byte) error {
+	return h.open(body, h.BodyHash, func(c *wire.Coder) error { return readBody(c, body, h.sealedMatches, h.Event) })
+}
 
 // OpenLabel does the same with the label.
-func (h *Head) OpenLabel(label []byte) error { return h.open(label, h.LabelHash, readLabel) }
+func (h *Head) OpenLabel(label []byte) error {
+	return h.open(label, h.LabelHash, func(c *wire.Coder) error {
+		sealed, err := readLabel(c, label, &h.Meta, h.Event)
+		h.sealedMatches = slices.Clone(sealed)
+		return err
+	})
+}
 
-func (h *Head) open(part, hash []byte, read func(*wire.Coder, []byte, Event) error) error {
+// OpenAssignment takes the place of OpenLabel for a concealed event, and reads only to which report of a supervision
+// it belongs: the supervisions of a ContentMatched, or the item of a MessageReviewed.
+func (h *Head) OpenAssignment(assignment []byte) error {
+	return h.open(assignment, h.AssignmentHash, func(c *wire.Coder) error {
+		return c.Read(assignment, func(c *wire.Coder) { codeHidden(c, h.Event) })
+	})
+}
+
+func (h *Head) open(part, hash []byte, read func(*wire.Coder) error) error {
 	_, unknown := h.Event.(*Unknown)
 	if sum := sha256.Sum256(part); unknown || string(sum[:]) != string(hash) {
 		return fmt.Errorf("this is not the content that event %d had: %w", h.Offset, ErrCorrupt)
 	}
 	c := wire.Coder{Watch: true}
-	if err := read(&c, part, h.Event); err != nil {
+	if err := read(&c); err != nil {
 		return fmt.Errorf("the content of event %d (%s) cannot be read: %w", h.Offset, h.Kind(), err)
 	}
 	h.Newer = h.Newer || c.Skipped

@@ -119,6 +119,7 @@ type encoder struct {
 	event, label, body wire.Coder
 	salts              io.Reader // nil: no event is salted
 	salt               [saltBytes]byte
+	concealment        concealment
 }
 
 // encoded has the stored bytes of an event, and of its label and body; nil if it has none.
@@ -128,27 +129,39 @@ type encoded struct{ raw, label, body []byte }
 func (e *encoder) encode(d *Draft) (out encoded, err error) {
 	meta, kind := d.Meta, d.Event.Kind()
 	meta.Salted = meta.Salted && e.salts != nil
-	open, label, texts := d.Event, Event(nil), Event(nil)
-	if h := hiddenOf(d.Event); h != nil && meta.Salted && !needsNoLabel(d.Event) {
-		open, label, texts = h.split(d.Event)
+	meta.Concealed = meta.Concealed && meta.Salted
+	whole := d.Event
+	if meta.Concealed {
+		whole = e.concealment.take(&meta, whole)
 	}
-	var labelSum, bodySum [sha256.Size]byte // zero: not written
-	if label != nil {
+	open, label, texts := whole, Event(nil), Event(nil)
+	if h := hiddenOf(whole); h != nil && meta.Salted && !needsNoLabel(whole) {
+		open, label, texts = h.split(whole)
+	}
+	var labelSum, bodySum, assignmentSum [sha256.Size]byte // zero: not written
+	if label != nil && !meta.Concealed {
 		if out.label, err = e.part(&e.label, nil, label, true); err != nil {
 			return out, err
 		}
-		labelSum = sha256.Sum256(out.label)
 	}
-	if own, _ := d.Event.(Bodied); own != nil || texts != nil {
+	if own, _ := whole.(Bodied); own != nil || texts != nil {
 		if out.body, err = e.part(&e.body, own, texts, meta.Salted); err != nil {
 			return out, err
 		}
 		bodySum = sha256.Sum256(out.body)
 	}
+	if meta.Concealed {
+		if out.label, assignmentSum, err = e.concealedLabel(label); err != nil {
+			return out, err
+		}
+	}
+	if out.label != nil {
+		labelSum = sha256.Sum256(out.label)
+	}
 	bare := meta.Salted && out.label == nil && out.body == nil
 	if bare {
-		if _, err := io.ReadFull(e.salts, e.salt[:]); err != nil {
-			return out, fmt.Errorf("there is no salt: %w", err)
+		if err := e.drawSalt(); err != nil {
+			return out, err
 		}
 	}
 	out.raw, err = e.event.Write(func(c *wire.Coder) {
@@ -160,15 +173,23 @@ func (e *encoder) encode(d *Draft) (out encoded, err error) {
 		if bare {
 			c.Fixed(6, e.salt[:])
 		}
+		c.Fixed(7, assignmentSum[:])
 	})
 	return out, err
+}
+
+func (e *encoder) drawSalt() error {
+	if _, err := io.ReadFull(e.salts, e.salt[:]); err != nil {
+		return fmt.Errorf("there is no salt: %w", err)
+	}
+	return nil
 }
 
 // part returns a label or a body, never nil. own and fields may be nil.
 func (e *encoder) part(c *wire.Coder, own Bodied, fields Event, salted bool) ([]byte, error) {
 	if salted {
-		if _, err := io.ReadFull(e.salts, e.salt[:]); err != nil {
-			return nil, fmt.Errorf("there is no salt: %w", err)
+		if err := e.drawSalt(); err != nil {
+			return nil, err
 		}
 	}
 	b, err := c.Write(func(c *wire.Coder) {
@@ -188,19 +209,37 @@ func (e *encoder) part(c *wire.Coder, own Bodied, fields Event, salted bool) ([]
 	return b, err
 }
 
-// readLabel adds the fields of a label to an event.
-func readLabel(c *wire.Coder, label []byte, to Event) error {
-	return c.Read(label, func(c *wire.Coder) { c.Sub(fieldHidden, to.code); c.Raw(fieldSalt) })
+// codeHidden reads the fields that all salted parts have.
+func codeHidden(c *wire.Coder, to Event) {
+	c.Raw(fieldSalt)
+	if c.Raw(fieldHidden) != nil { // messages have none, and Sub needs memory
+		c.Sub(fieldHidden, to.code)
+	}
 }
 
-// readBody adds the fields of a body to an event.
-func readBody(c *wire.Coder, body []byte, to Event) error {
-	return c.Read(body, func(c *wire.Coder) {
+// readLabel adds the fields of a label to an event and its meta. Its result is for readBody.
+func readLabel(c *wire.Coder, label []byte, meta *Meta, to Event) (sealedMatches []byte, err error) {
+	err = c.Read(label, func(c *wire.Coder) {
+		codeHidden(c, to)
+		if meta.Concealed {
+			sealedMatches = readConcealed(c, meta, to)
+		}
+	})
+	return sealedMatches, err
+}
+
+// readBody adds the fields of a body to an event, and the matches that its label has encrypted.
+func readBody(c *wire.Coder, body, sealedMatches []byte, to Event) error {
+	var salt []byte
+	err := c.Read(body, func(c *wire.Coder) {
 		if own, ok := to.(Bodied); ok {
 			own.codeBody(c)
 		}
-		if c.Raw(fieldSalt); c.Raw(fieldHidden) != nil { // messages have none, and Sub needs memory
-			c.Sub(fieldHidden, to.code)
-		}
+		codeHidden(c, to)
+		salt = c.Raw(fieldSalt)
 	})
+	if err != nil || sealedMatches == nil {
+		return err
+	}
+	return unsealMatches(sealedMatches, salt, to)
 }

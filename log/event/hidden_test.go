@@ -37,7 +37,7 @@ var open = map[string]string{
 func saltedEntry(t *testing.T, e Event) (*Entry, []byte) {
 	t.Helper()
 	meta := fullMeta
-	meta.Salted = true
+	meta.Salted, meta.Concealed = true, IsConcealable(e)
 	data, _ := mustSeal(t, Batch{Base: 1, At: 1, Salts: rand.Reader, Events: []Draft{{Meta: meta, Event: e}}})
 	entry, envelopes, err := parse(data)
 	if err != nil {
@@ -165,7 +165,7 @@ func TestSchemaOfSalted(t *testing.T) {
 			var common []byte // without the kind's own body
 			for len(part) > 0 {
 				number, _, n := protowire.ConsumeField(part)
-				if number == fieldHidden || number == fieldSalt {
+				if number >= fieldSealedMatches && number <= fieldSalt {
 					common = append(common, part[:n]...)
 				}
 				part = part[n:]
@@ -174,7 +174,15 @@ func TestSchemaOfSalted(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", k, err)
 			}
-			merged = append(merged, m.Get(m.Descriptor().Fields().ByName(protoreflect.Name("fields"))).Bytes()...)
+			field := func(name protoreflect.Name) []byte { return m.Get(m.Descriptor().Fields().ByName(name)).Bytes() }
+			if k == KindMessagesShown && len(field("concealed")) > 0 {
+				merged = nil
+			}
+			merged = slices.Concat(merged, field("fields"), field("concealed"))
+			if m, err = s.decode("Hidden", field("assignment"), false); err != nil {
+				t.Fatalf("%s: %v", k, err)
+			}
+			merged = append(merged, field("fields")...)
 		}
 		if _, err := s.decode(reflect.TypeOf(New(k)).Elem().Name(), merged, true); err != nil {
 			t.Errorf("%s: %v", k, err)

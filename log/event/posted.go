@@ -27,8 +27,12 @@ type Posted struct {
 	OtherSender bool `json:",omitempty" since:"v0.6"`
 
 	// FileToReview says that the message has a file, and that one of Supervisions queues such messages. Unlike Links,
-	// it outlasts an erasure, and a verifier sees it.
+	// it outlasts an erasure, and the report of a supervision shows it.
 	FileToReview bool `json:",omitempty" since:"v0.6"`
+
+	// Match is set if a content policy has flagged the message. Before Format08 a ContentMatched followed instead.
+	// MatchOf reads both forms.
+	Match *PostedMatch `json:",omitempty" since:"v0.8"`
 }
 
 func (*Posted) traits() KindTraits {
@@ -72,6 +76,7 @@ func (e *Posted) code(c *wire.Coder) {
 	wire.Uints(c, 8, &e.Supervisions)
 	c.Bool(9, &e.OtherSender)
 	c.Bool(10, &e.FileToReview)
+	wire.Optional(c, 11, &e.Match, (*PostedMatch).code)
 	e.Traits.code(c)
 }
 func (e *Posted) codeBody(c *wire.Coder) {
@@ -79,6 +84,7 @@ func (e *Posted) codeBody(c *wire.Coder) {
 	wire.Str(c, 2, &e.RTF)
 	wire.Str(c, 3, &e.Title)
 	wire.Subs(c, 4, &e.Links, (*Link).Code)
+	wire.Optional(c, 6, &e.Match, (*PostedMatch).codeBody)
 	e.BodyTraits.codeBody(c)
 }
 

@@ -66,6 +66,7 @@ func drawBatch(t *rapid.T) Batch {
 		d := Draft{Event: kinds[rapid.SampledFrom(all).Draw(t, "kind")].make()}
 		draw(t, reflect.ValueOf(&d.Meta).Elem(), "meta")
 		draw(t, reflect.ValueOf(d.Event).Elem(), "event")
+		d.Concealed = d.Concealed && d.Salted && IsConcealable(d.Event)
 		b.Events = append(b.Events, d)
 	}
 	b.Salts = rand.Reader

@@ -116,7 +116,7 @@ func (l *Linked) Seal(p *Press) (*Sealed, error) {
 	for i := range l.links {
 		h, err := e.decodeLabelled(&p.auditor.c, i)
 		if err == nil {
-			err = e.decodeBody(&p.auditor.c, i, &h.draft)
+			err = e.decodeBody(&p.auditor.c, i, &h)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("internal error: the encoded batch from event %d on cannot be read: %w", l.header.base, err)

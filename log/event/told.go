@@ -11,7 +11,7 @@ import (
 // Kinds returns all kinds, by number.
 func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
 
-// Told returns the fields of a kind that are in the stored bytes of a salted event, and so in every proof that has the event.
+// Told returns the fields of a kind that are in the stored bytes of a new event, and so in every proof that has it.
 // Each is the path of Go's names to it. A list counts as one field.
 func (k Kind) Told() (paths [][]string) {
 	e := New(k)
@@ -43,7 +43,11 @@ func (k Kind) Told() (paths [][]string) {
 			default:
 				x.Set(reflect.ValueOf(1).Convert(x.Type()))
 			}
-			if n, _ := wire.Size(e.code); n > 0 { // otherwise it is in the kind's own body
+			rest := e
+			if IsConcealable(e) {
+				rest = new(concealment).take(new(Meta), e)
+			}
+			if n, _ := wire.Size(rest.code); n > 0 { // otherwise it is in the kind's own body, or concealed
 				paths = append(paths, at)
 			}
 			x.SetZero()

@@ -22,6 +22,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.FileToReview {
 			l.add("file_to_review", true)
 		}
+		if ev.Match != nil {
+			l.add("match", valueOf(reflect.ValueOf(ev.Match)))
+		}
 	case *event.CategoryCreated:
 		l.category(ev.Category, ev.Info)
 	case *event.CategoryChanged:

@@ -27,7 +27,9 @@ var notTyped = map[string]string{
 		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme
 		InvitationOwed.Language PreferencesSet.Collapsed TopicFeedSeen.TopicFeed HoldExported.Format
 		PreferencesSet.Theme PreferencesSet.*Language PreferencesSet.QuietHours.* ApprovalAsked.Right
-		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written`,
+		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written
+		Posted.Match.Written`,
+	"a part of the message's text, which event.MatchOf gives as the kind Matches": "Posted.Match.Matches.*",
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner
 		Setting*.Category SettingPublished.Setting.ExpireType MessageImported.Source FeedReceipt.* SignedIn.Client
 		AccountBound.Issuer AccountBound.Subject SignInConfirmed.Session DirectorySynced.Mark.* DeletionPaused.Detail

@@ -150,8 +150,8 @@ func eachList(e *event.Envelope, add func(Subject, List)) {
 	} else if room != "" {
 		add(Room(room), RoomOther)
 	}
-	if e.By != "" {
-		add(Address(e.By), Acts)
+	if by := e.StoredBy(); by != "" {
+		add(Address(by), Acts)
 	}
 	if imported, ok := e.Event.(*event.MessageImported); ok && imported.Author != "" {
 		add(Address(imported.Author), Authored)

@@ -18,7 +18,7 @@ type Item struct {
 	MessageID uint64 `wire:"2"` // 0 if the text is no message
 	// Text is the offset of the event with the text. It differs from the offset in the item's id only for a report.
 	Text     event.Offset   `wire:"3"`
-	Match    event.Offset   `wire:"4"` // of the event.ContentMatched; 0: no content policy matched
+	Match    event.Offset   `wire:"4"` // of the event for event.MatchOf; 0: no content policy matched
 	Period   uint64         `wire:"5"` // whose sample has the message; 0: it was not drawn
 	Due      event.Time     `wire:"6"`
 	Verdicts []event.Offset `wire:"7"` // of each event.MessageReviewed, ascending

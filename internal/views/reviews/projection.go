@@ -54,11 +54,11 @@ func (q *Queue) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	switch v := e.Event.(type) {
 	case *event.Posted:
-		return errors.Join(addToPopulations(rows, &e, v), addForFile(rows, &e, v))
+		return errors.Join(addToPopulations(rows, &e, v), addForFile(rows, &e, v), addMatch(rows, &e))
 	case *event.FileRead:
 		return rows.Set(keyOf(rowLastRead), keyOf(0, uint64(e.Offset), uint64(v.Upload)))
 	case *event.ContentMatched:
-		return addMatch(rows, &e, v)
+		return addMatch(rows, &e)
 	case *event.MessageReported:
 		return addReport(rows, &e, &v.Report)
 	case *event.ReviewPeriodOpened:
@@ -131,9 +131,13 @@ func uploadOf(rows store, match *event.ContentMatched, previous event.Offset) (e
 	return upload, err
 }
 
-func addMatch(rows store, e *event.Envelope, match *event.ContentMatched) error {
+// addMatch queues the text of the policy match in an event, if it has one.
+func addMatch(rows store, e *event.Envelope) error {
+	match, offset := event.MatchOf(e)
+	if match == nil {
+		return nil
+	}
 	by, at, own := e.By, e.At, e.Offset
-	offset := match.ItemOffset(own)
 	upload, err := uploadOf(rows, match, offset)
 	if err != nil {
 		return err

@@ -115,8 +115,9 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 		return c.closePeriod(e, v)
 	case *event.Posted:
 		c.addMessage(e, v)
+		c.addMatch(e)
 	case *event.ContentMatched:
-		c.addMatch(e, v)
+		c.addMatch(e)
 	case *event.MessageReported:
 		c.reports[e.Offset] = &Item{Text: Text{Offset: e.Offset}, due: after(e.At, reportDueSeconds)}
 	case *event.MessageReviewed:

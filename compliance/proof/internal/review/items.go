@@ -71,15 +71,19 @@ func (c *Check) addMessage(e *event.Head, posted *event.Posted) {
 	}
 }
 
-func (c *Check) addMatch(e *event.Head, match *event.ContentMatched) {
-	text := &Text{
-		Offset: match.ItemOffset(e.Offset), At: e.At, Author: e.By, Room: match.ForRoom, MessageID: match.MessageID,
-		person: c.directory.PersonOf(e.By),
-	}
-	if !c.events.has(text.Offset) {
+// addMatch queues the text of the policy match in an event, if it has one.
+func (c *Check) addMatch(e *event.Head) {
+	match, offset := event.MatchOf(&e.Envelope)
+	if match == nil || !c.events.has(offset) {
 		return
 	}
-	c.checkMarked(e, match.Supervisions)
+	text := &Text{
+		Offset: offset, At: e.At, Author: e.By, Room: match.ForRoom, MessageID: match.MessageID,
+		person: c.directory.PersonOf(e.By),
+	}
+	if e.Kind() == event.KindContentMatched { // addMessage checks a post
+		c.checkMarked(e, match.Supervisions)
+	}
 	item := c.enqueue(text, e.At)
 	item.outcome, item.match, item.writtenIn = match.Outcome, e.Offset, match.Written
 	item.file = match.File

@@ -23,7 +23,8 @@ func noteMatch(w projections.Writer, e *event.Envelope, v *event.ContentMatched)
 		t.matched = true
 		return w.Set(key(rowText, v.ForRoom, e.Offset), wire.Marshal(&t))
 	}
-	t.reaction = event.Subject{MessageID: v.MessageID, MessageOffset: v.ItemOffset(e.Offset), PostedAt: e.At}
+	_, message := event.MatchOf(e)
+	t.reaction = event.Subject{MessageID: v.MessageID, MessageOffset: message, PostedAt: e.At}
 	k := binary.BigEndian.AppendUint64(key(rowReaction, v.ForRoom, v.MessageID), uint64(e.Offset))
 	return w.Set(k, wire.Marshal(&t))
 }

@@ -202,8 +202,8 @@ func (q *Quotes) AddMatched(ctx context.Context, events []event.Offset) error {
 		if err != nil {
 			return err
 		}
-		if v, ok := e.Event.(*event.ContentMatched); ok {
-			m := history.Message{Offset: v.ItemOffset(offset), By: e.By, At: e.At, Text: v.Text}
+		if v, item := event.MatchOf(e); v != nil {
+			m := history.Message{Offset: item, By: e.By, At: e.At, Text: v.Text}
 			if err := q.Add(ctx, &m); err != nil {
 				return err
 			}

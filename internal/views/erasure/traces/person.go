@@ -185,8 +185,8 @@ func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
 	if !p.coversEvent(e.Kind(), written) {
 		return nil
 	}
-	if v, ok := e.Event.(*event.ContentMatched); ok {
-		p.items[v.ItemOffset(e.Offset)] = true
+	if match, item := event.MatchOf(e); match != nil {
+		p.items[item] = true
 	}
 	switch {
 	case slices.Contains(roomChanges, e.Kind()):
@@ -308,8 +308,8 @@ func (f *Finder) isInReview(ctx context.Context, s *chat.State, e *event.Envelop
 	if err != nil {
 		return false, err
 	}
-	if v, ok := e.Event.(*event.ContentMatched); ok {
-		return queue.Needs(v.ForRoom, v.ItemOffset(e.Offset))
+	if match, item := event.MatchOf(e); match != nil {
+		return queue.Needs(match.ForRoom, item)
 	}
 	return queue.Needs(e.Room, e.Offset)
 }
