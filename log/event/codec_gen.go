@@ -1445,6 +1445,12 @@ func (m *FormerAddressImported) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *FormerMember) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Group)
+	wire.Str(c, 2, &m.ID)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *Forward) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	c.Sub(2, m.Message.Code)
@@ -1563,6 +1569,7 @@ func (m *HoldResolved) code(c *wire.Coder) {
 func (m *HoldSet) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	c.Sub(2, m.Info.Code)
+	wire.Subs(c, 3, &m.FormerMembers, (*FormerMember).Code)
 }
 
 func (m *HoldTermsSet) code(c *wire.Coder) {

@@ -40,6 +40,14 @@ func (i *HoldInfo) KeepsConversations() bool { return i.WithConversations || i.W
 type HoldSet struct {
 	Hold string   `wire:"1" hidden:"label" siem:"send"`
 	Info HoldInfo `wire:"2" siem:"send"`
+	// FormerMembers become custodians, like the present members of the hold's groups.
+	FormerMembers []FormerMember `wire:"3" json:",omitempty" hidden:"label" since:"v0.8"`
+}
+
+// FormerMember is a person who was in a group of a legal hold during the hold's period.
+type FormerMember struct {
+	Group Principal `wire:"1"`
+	ID    UserID    `wire:"2"`
 }
 
 func (*HoldSet) traits() KindTraits {

@@ -464,8 +464,8 @@ type CreateAddIn = pool.CreateAddIn
 // Result.First and Result.Last are the range to deliver.
 type CutFeed = pool.CutFeed
 
-// FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
-// changes nothing if the pool uses the format already.
+// FinishUpgrade makes the pool use a newer format, and widens its legal holds on people. Afterwards no node can go back
+// to an earlier release. The command changes nothing if the pool uses the format already.
 type FinishUpgrade = pool.FinishUpgrade
 
 // FormPool is the first command of a pool.
@@ -1597,13 +1597,19 @@ func (s *State) Histories(by event.Principal) iter.Seq[event.RoomID] {
 }
 
 // HoldAfter returns a legal hold as it would be with a new definition, including the members of its groups.
-func (s *State) HoldAfter(name string, info event.HoldInfo) holds.Hold {
-	return s.state.HoldAfter(name, info)
+func (s *State) HoldAfter(name string, info event.HoldInfo, former ...event.FormerMember) holds.Hold {
+	return s.state.HoldAfter(name, info, former...)
 }
 
 // Holds returns the legal holds, to be read only.
 func (s *State) Holds() *holds.Holds {
 	return s.state.Holds()
+}
+
+// HoldWidenings returns the events that go with raising a pool to format 0.8. Since that format, a legal hold on people
+// keeps what they received, unless it says otherwise. Earlier holds cannot say so, and keeping more is safe.
+func (s *State) HoldWidenings() (widenings []*event.HoldSet) {
+	return s.state.HoldWidenings()
 }
 
 // HoldsOf returns the active holds that name the people whom an address means, by address or through a group.

@@ -15,6 +15,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/core"
+	"parley/webfront/internal/custodians"
 	"parley/webfront/internal/desk"
 )
 
@@ -58,12 +59,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if err != nil {
 		return err
 	}
-	people, err := a.core.SelectPeople(w, r, l.state, q.UserURI)
-	if err != nil {
-		return err
-	}
-	core.WarnOfStrangers(w, l.state, people.People)
-	q.UserURI = nil
+	q.UserURI = nil    // listedPeople resolves them
 	var room chat.Room // that the ids of messages are of; a search has none
 	if !l.search {
 		room = l.only[0]
@@ -71,6 +67,11 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if l.anybody, err = selectionOf(&q, w, l.state, room); err != nil {
 		return err
 	}
+	people, err := a.listedPeople(w, r, l)
+	if err != nil {
+		return err
+	}
+	core.WarnOfStrangers(w, l.state, people.People)
 	if l.search {
 		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
 		if err := core.ReadOperators(w, r, &l.anybody.Query); err != nil {
@@ -83,6 +84,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if l.byOthers, err = a.core.ByOthers(r, audience); err != nil {
 		return err
 	}
+	a.core.WarnOfImportedMessages(w, r, audience)
 	l.own, l.people = l.anybody, people.Tenures
 	l.own.Query.Authors = people.People
 
@@ -114,15 +116,26 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	return a.narrow(r.Context(), l.state, &l.own, q.Filter, l.roomIDs())
 }
 
+// listedPeople resolves the people of a listing. Only a search has the wide defaults.
+func (a *API) listedPeople(w http.ResponseWriter, r *http.Request, l *listing) (custodians.Selection, error) {
+	if !l.search {
+		return a.core.SelectAuthors(w, r, l.state)
+	}
+	return a.core.SelectPeople(w, r, l.state, event.Period{Since: l.anybody.Query.From, Until: l.anybody.Query.To})
+}
+
 // prepareSearch compiles the words of a search.
 func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disclosure) error {
 	typed := l.own.Query
 	if err := cmp.Or(l.own.AsSearch(r.Context(), d), l.anybody.AsSearch(r.Context(), d)); err != nil {
 		return err
 	}
-	if l.own.Typed == nil && r.URL.Query().Get(core.FileContents.Name) == "true" {
+	if query := r.URL.Query(); query.Get(core.FileContents.Name) == "true" && !objects.CanSearchFiles(query) {
 		return chat.Refuse(chat.CodeInvalid, "the contents of files are searched only for words with a letter or a "+
 			"digit, in any case: leave out --case-sensitive or --file-contents")
+	}
+	if l.own.Typed == nil {
+		return nil // WarnOfUnsearchedFiles says so
 	}
 	files, err := core.SearchFiles(r, d, typed, scope)
 	l.own.InFiles, l.anybody.InFiles = files, files

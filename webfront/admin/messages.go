@@ -21,19 +21,22 @@ import (
 func (a *API) messageRoutes() []core.Route {
 	selecting := []core.Param{{Name: "filter", Doc: "words separated by blanks"}, {Name: "match_clause", Values: []string{"all", "or", "exact"}},
 		{Name: "case_sensitive", Kind: "boolean"}, {Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
-		core.PostedBy, core.WithConversations, core.WithRooms, core.ResultSize}
+		core.PostedBy, core.WithConversations, core.ResultSize}
+	withRoomsOnRequest := core.Param{Name: core.WithRooms.Name, Kind: "boolean",
+		Doc: "for the people named, also what they received or read"}
 	return []core.Route{
 		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true,
 			Out: adminapi.Message{}, Lines: true,
 			Summary: "Messages of a room, oldest first", Handle: a.getMessages,
-			Params: append(slices.Clip(selecting),
+			Params: append(slices.Clip(selecting), withRoomsOnRequest,
 				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
 		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: adminapi.FoundMessage{},
 			Lines:   true,
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first",
 			Handle:  a.core.SearchingHold(a.searchMessages),
 			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
-				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold, core.FileContents})},
+				[]core.Param{core.WithRooms, core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold,
+					core.FileContents})},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove,
 			In: adminapi.RemoveMessages{}, Out: adminapi.MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +

@@ -17,8 +17,8 @@ import (
 
 // opening returns the first batch of the new history. It records the restore, replaces the key that signs checkpoints,
 // and pauses the compliance feeds: they would write to where those of the old pool write. It also raises an older
-// format, which has no timelines and cannot pause automatic deletion. No leader dates this batch, so it records a leap
-// of the clock itself.
+// format, which has no timelines and cannot pause automatic deletion, and widens legal holds as the end of an upgrade
+// does. No leader dates this batch, so it records a leap of the clock itself.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
 	logTime := max(at, r.State.LogTime()+1)
@@ -60,6 +60,10 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 		first := members[0].ID
 		meta := event.Meta{By: event.NodePrincipal(first), Node: first, Salted: r.State.SaltsEvents()}
 		b.Events = append(b.Events, event.Draft{Meta: meta, Event: e})
+	}
+	for _, widening := range r.State.HoldWidenings() { // salted, because the format is raised by now
+		meta := event.Meta{By: event.NodePrincipal(members[0].ID), Node: members[0].ID, Salted: true}
+		b.Events = append(b.Events, event.Draft{Meta: meta, Event: widening})
 	}
 	for i := range b.Events {
 		b.Events[i].Ahead = logTime - at

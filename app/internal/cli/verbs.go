@@ -389,6 +389,9 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := r.a.askForWholeHold(ctx, &req); err != nil {
+		return shell.Failed(r.v.Words, err)
+	}
 	for _, o := range r.v.Options {
 		body, _ := req.Body.(map[string]any)
 		v, inBody := body[o.Key()]

@@ -1,9 +1,16 @@
 package cli
 
 import (
+	"context"
+	"errors"
+	"net/http"
 	"net/url"
+	"strings"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/verbs"
+	"parley/internal/admin/objects"
+	"parley/projections/chat"
 )
 
 // askForWholeAnswer adds to the query of a verb the parameters without which a node of release 0.7 leaves out a part
@@ -11,8 +18,35 @@ import (
 func askForWholeAnswer(v *verbs.Verb, query url.Values) {
 	for _, o := range v.Options {
 		switch key := o.Key(); {
-		case o.Name == verbs.AllTexts.Name && !query.Has(key), o.Name == verbs.Via.Name && query.Has("csv"):
+		case o.Name == verbs.AllTexts.Name && !query.Has(key), o.Name == verbs.Via.Name && query.Has("csv"),
+			o.Name == verbs.FileContents.Name && !query.Has(key) && objects.CanSearchFiles(query):
 			query.Set(key, "true")
+		case o.Name == verbs.WithRooms.Name && strings.HasPrefix(v.Path, "/messages"): // a compliance search
+			objects.SpellOutReach(query, query.Has("user_uri"))
 		}
 	}
+}
+
+// askForWholeHold adds the default reach to a request that gives a legal hold its first people, because a node of
+// release 0.7 has a narrower default. It leaves all other requests alone.
+func (a *app) askForWholeHold(ctx context.Context, req *apiclient.Request) error {
+	body, _ := req.Body.(map[string]any)
+	people, _ := body["user_uri"].([]string)
+	setsHold := req.Method == http.MethodPut && len(req.Path) == 2 && req.Path[0] == "holds"
+	if !setsHold || len(people) == 0 || body[objects.WithRoomsKey] != nil || body[objects.WithConversationsKey] != nil {
+		return nil
+	}
+	var stored objects.Hold
+	err := a.Pool().Do(ctx, apiclient.Get(nil, req.Path...), &stored)
+	switch {
+	case errors.Is(err, chat.ErrForbidden):
+		return nil // the change is refused too, and that refusal names its right
+	case err != nil && !errors.Is(err, chat.ErrNotFound):
+		return err
+	case stored.Hold == req.Path[1] && !stored.Released && len(stored.UserURI) > 0:
+		return nil
+	}
+	reach, err := objects.ReachOf(true, nil, nil)
+	body[objects.WithRoomsKey] = reach.WithRooms
+	return err
 }

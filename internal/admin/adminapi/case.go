@@ -135,7 +135,7 @@ type CaseLacks struct {
 // CaseFormatRSMF is the format for review tools. Only cases have it, and no feeds.
 const CaseFormatRSMF = "rsmf"
 
-// CaseGroup is a group whose present members are among the people of a case.
+// CaseGroup is a group whose members in the period are among the people of a case.
 type CaseGroup struct {
 	Name    string
 	Members int

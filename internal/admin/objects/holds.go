@@ -38,7 +38,7 @@ type Hold struct {
 	Unresolved        bool `json:"unresolved,omitempty" doc:"with rooms: it keeps everybody's messages for now"`
 
 	Groups  []HeldGroup       `json:"groups,omitempty" doc:"the groups in user_uri"`
-	Members []event.Principal `json:"members,omitempty" doc:"who has been in these groups since the hold named them"`
+	Members []event.Principal `json:"members,omitempty" doc:"who was in these groups in the period, or since it names them"`
 	Notes   []string          `json:"notes,omitempty" doc:"for people: what is not held, although one may expect it"`
 }
 
@@ -61,8 +61,8 @@ type HoldChange struct {
 	Create     bool          `json:"create,omitempty" doc:"make a new hold: fail if it exists"`
 	Revision   *event.Offset `json:"revision,omitempty" doc:"fail if the hold has changed since this revision"`
 
-	WithConversations *bool `json:"with_conversations,omitempty" doc:"also what others wrote to them directly"`
-	WithRooms         *bool `json:"with_rooms,omitempty" doc:"also what they received or read in any room"`
+	WithConversations *bool `json:"with_conversations,omitempty" doc:"without with_rooms: what others wrote to them directly"`
+	WithRooms         *bool `json:"with_rooms,omitempty" default:"true" doc:"also all that they received or read"`
 
 	Remark string `json:"remark,omitempty" doc:"why the hold changes; the audit log records it, and the reason stays"`
 }
@@ -133,16 +133,16 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		if err != nil {
 			return nil, InField("user_uri", err)
 		}
-		if len(i.Authors) == 0 { // everybody's messages include all conversations
-			i.WithConversations, i.WithRooms = false, false
-		}
 		i.AsOf = 0
 		if len(i.Authors) > 0 {
 			i.AsOf = s.At()
 		}
 	}
-	Set(&i.WithConversations, c.WithConversations)
-	Set(&i.WithRooms, c.WithRooms)
+	reach, err := c.reachAfter(&before, len(i.Authors) > 0)
+	if err != nil {
+		return nil, err
+	}
+	i.WithConversations, i.WithRooms = reach.WithConversations, reach.WithRooms
 	if !i.KeepsConversations() {
 		i.Conversations = nil
 	}
@@ -161,6 +161,23 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		*t.to = at
 	}
 	return cmd, nil
+}
+
+// reachAfter returns the reach of a hold after a change. A hold that had people and keeps some also keeps the options
+// that the change lacks. A hold on everybody covers all that anybody received, so its first people get the default.
+func (c *HoldChange) reachAfter(before *event.HoldInfo, namesPeople bool) (Reach, error) {
+	if !namesPeople || len(before.Authors) == 0 {
+		return ReachOf(namesPeople, c.WithConversations, c.WithRooms)
+	}
+	stored := Reach{WithConversations: before.WithConversations, WithRooms: before.WithRooms}
+	next := stored
+	Set(&next.WithConversations, c.WithConversations)
+	Set(&next.WithRooms, c.WithRooms)
+	if c.WithRooms != nil && next == stored { // a program may send back both values that it has read
+		return stored, nil
+	}
+	_, err := ReachOf(true, c.WithConversations, &next.WithRooms)
+	return next, err
 }
 
 // emptiedList names the list of a hold that a change empties while the other one limits the hold. Only then does an

@@ -246,6 +246,15 @@ func (h *Holds) Moved(save table.Saver, room event.RoomID, left event.CategoryID
 	}
 }
 
+// LastMove returns the newest event with which a room has left a category, or 0.
+func (h *Holds) LastMove() (newest event.Offset) {
+	h.moves.From(&move{}, func(m *move) bool {
+		newest = max(newest, m.at)
+		return true
+	})
+	return newest
+}
+
 // Dropped forgets a removed room.
 func (h *Holds) Dropped(save table.Saver, room event.RoomID) {
 	gone := table.While(h.moves.From, &move{room: room}, func(m *move) bool { return m.room == room })

@@ -11,8 +11,8 @@ import (
 	"parley/projections/internal/table"
 )
 
-// Member is a person who was in a group at some time while a hold named the group. The person stays a custodian as
-// long as the hold names the group, so no change of the directory can take messages out of a hold.
+// Member is a person who was in a group during the period of a hold, or while the hold named the group. The person
+// stays a custodian as long as the hold names the group, so no change of the directory can take messages out of a hold.
 //
 //wiregen:method code
 type Member struct {
@@ -50,10 +50,23 @@ func (h *Hold) MemberIDs() []event.UserID {
 	return slices.Compact(ids)
 }
 
+// HasMember reports whether a person is a custodian through a group.
+func (h *Hold) HasMember(group event.Principal, id event.UserID) bool {
+	_, has := slices.BinarySearchFunc(h.Members, Member{Group: group, ID: id}, compareMembers)
+	return has
+}
+
 // After returns a hold as it would be with a new definition. It keeps its members for the groups that it still names,
-// and gains the present members of all its groups.
-func (h *Holds) After(dir *directory.Directory, b *people.Book, name string, info event.HoldInfo) Hold {
+// and gains the present members of all its groups, and some former ones.
+func (h *Holds) After(dir *directory.Directory, b *people.Book, name string, info event.HoldInfo,
+	former ...event.FormerMember,
+) Hold {
 	next := Hold{Name: name, Info: info}
+	for _, member := range former {
+		if slices.Contains(info.Authors, member.Group) && b.Name(member.ID) != "" { // an id can have changed
+			next.Members = append(next.Members, Member(member))
+		}
+	}
 	if old := h.rows.Get(name); old != nil && !old.Released {
 		for _, member := range old.Members {
 			if slices.Contains(info.Authors, member.Group) {
@@ -93,9 +106,8 @@ func (h *Holds) Admit(save table.Saver, dir *directory.Directory, b *people.Book
 			}
 			for _, who := range added {
 				for account := range dir.UsersIn(who) {
-					member := Member{Group: group, ID: b.ID(account.URI)}
-					if _, known := slices.BinarySearchFunc(hold.Members, member, compareMembers); !known {
-						gained = append(gained, member)
+					if id := b.ID(account.URI); !hold.HasMember(group, id) {
+						gained = append(gained, Member{Group: group, ID: id})
 					}
 				}
 			}

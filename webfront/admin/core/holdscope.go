@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -86,9 +87,8 @@ func (a *Server) QueryOfHold(w http.ResponseWriter, r *http.Request, s *chat.Sta
 	if len(info.Authors) > 0 {
 		query.Set(names.People, "hold:"+hold.Name)
 	}
-	if info.WithRooms {
-		query.Set(WithRooms.Name, "true")
-	} else if info.WithConversations {
+	query.Set(WithRooms.Name, strconv.FormatBool(info.WithRooms))
+	if info.WithConversations && !info.WithRooms {
 		query.Set(WithConversations.Name, "true")
 	}
 	if err := addRoomsOfHold(w, query, s, hold); err != nil {

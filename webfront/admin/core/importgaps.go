@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
 // ByPerson is how a hold, a search or an export selects messages by person.
 type ByPerson struct {
-	People                       event.Tenures
-	Rooms                        []event.RoomID // empty: all
-	WithConversations, WithRooms bool
+	People event.Tenures
+	Rooms  []event.RoomID // empty: all
+	Since  event.Time     // 0: from the beginning
+	objects.Reach
 }
 
 const (

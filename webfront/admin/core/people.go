@@ -6,24 +6,24 @@ import (
 	"strings"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
 )
 
-// WithConversations is the parameter that SelectPeople reads.
-var WithConversations = Param{Name: "with_conversations", Kind: "boolean",
-	Doc: "for the people named, also what others wrote to them in direct conversations"}
+// The parameters that objects.ReachIn reads.
+var (
+	WithConversations = Param{Name: objects.WithConversationsKey, Kind: "boolean",
+		Doc: "for the people named, of all that they received only the direct conversations"}
+	WithRooms = Param{Name: objects.WithRoomsKey, Kind: "boolean", Default: true,
+		Doc: "for the people named, also what they received or read in any room or direct conversation. " +
+			"It is the default, unless with_conversations is given"}
+)
 
-// WithRooms is the parameter for all that some people received or read.
-var WithRooms = Param{Name: "with_rooms", Kind: "boolean",
-	Doc: "for the people named, also what they received or read in any room; it includes with_conversations"}
-
-// ErrRoomsOfNobody refuses WithRooms without people.
-func ErrRoomsOfNobody() error {
-	return chat.Refuse(chat.CodeInvalid, "with_rooms needs the people or groups whose received messages are wanted")
-}
+// IsFromConsole reports whether a browser has sent a request.
+func IsFromConsole(r *http.Request) bool { return CallerOf(r).browser }
 
 // Resolver returns the resolver of people, groups and holds for a state.
 func (a *Server) Resolver(s *chat.State) custodians.Resolver {
@@ -35,17 +35,36 @@ func (a *Server) Recipients() recipients.Finder {
 	return recipients.Finder{Log: a.Log, Index: a.Index, Base: a.Base}
 }
 
-// SelectPeople resolves the people and groups that a request names, with their direct conversations if the request
-// asks for them. It adds a warning to the answer for everybody who is left out.
-func (a *Server) SelectPeople(w http.ResponseWriter, r *http.Request, s *chat.State, names []string,
+// SelectPeople resolves the people of a compliance search in a period, with the reach that its request has. It adds a
+// warning to the answer for everybody who is left out.
+func (a *Server) SelectPeople(w http.ResponseWriter, r *http.Request, s *chat.State, period event.Period,
 ) (custodians.Selection, error) {
-	if asksWithRooms(r) && len(names) == 0 {
-		return custodians.Selection{}, ErrRoomsOfNobody()
+	names := r.URL.Query()[PostedBy.Name]
+	reach, err := objects.ReachIn(r.URL.Query(), len(names) > 0)
+	if err != nil {
+		return custodians.Selection{}, err
 	}
-	conversations := asksWithRooms(r) || r.URL.Query().Get(WithConversations.Name) == "true"
-	sel, err := a.Resolver(s).Resolve(r.Context(), names, conversations)
-	sel.Notes = append(sel.Notes, a.ImportedMessageWarnings(r.Context(), s,
-		ByPerson{People: sel.Tenures, WithConversations: conversations, WithRooms: asksWithRooms(r)})...)
+	return a.selectPeople(w, r, s, custodians.Question{Names: names, Reach: reach, Period: period})
+}
+
+// SelectAuthors is SelectPeople for the list of a room's messages, with which administrators check a removal. It
+// selects what others wrote only on request, and a group means its present members.
+func (a *Server) SelectAuthors(w http.ResponseWriter, r *http.Request, s *chat.State) (custodians.Selection, error) {
+	query := r.URL.Query()
+	names := query[PostedBy.Name]
+	if query.Get(WithRooms.Name) == "" {
+		query.Set(WithRooms.Name, "false")
+	}
+	reach, err := objects.ReachIn(query, len(names) > 0)
+	if err != nil {
+		return custodians.Selection{}, err
+	}
+	return a.selectPeople(w, r, s, custodians.Question{Names: names, Reach: reach, PresentMembers: true})
+}
+
+func (a *Server) selectPeople(w http.ResponseWriter, r *http.Request, s *chat.State, q custodians.Question,
+) (custodians.Selection, error) {
+	sel, err := a.Resolver(s).Resolve(r.Context(), q)
 	AddWarnings(w, sel.Notes)
 	return sel, err
 }
@@ -78,4 +97,4 @@ func WarnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Princ
 
 // PostedBy is the parameter that selects messages by their authors.
 var PostedBy = Param{Name: "user_uri", Many: true,
-	Doc: "posted by one of these people, by a member of group:NAME, or by a custodian of hold:NAME"}
+	Doc: "these people, the members of group:NAME, or the custodians of hold:NAME"}

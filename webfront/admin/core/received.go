@@ -31,13 +31,11 @@ type FurtherHits func(ctx context.Context, among recipients.Received) (count int
 // replaySlotWait is how long a search waits for other requests that read the whole log.
 const replaySlotWait = 30 * time.Second
 
-func asksWithRooms(r *http.Request) bool { return r.URL.Query().Get(WithRooms.Name) == "true" }
-
 // ByOthers returns where a search also selects what others wrote: in the direct conversations of its people, and in
-// what they received or read, as far as the request asks for these.
+// what they received or read, as far as its reach includes these.
 func (a *Server) ByOthers(r *http.Request, of Audience) (recipients.Received, error) {
 	conversations := Among(of.People.Conversations, of.Rooms)
-	if !asksWithRooms(r) {
+	if !of.People.WithRooms {
 		return recipients.Received{}.WithWholeRooms(conversations), nil
 	}
 	q, err := a.receivedQuery(of)
@@ -57,7 +55,7 @@ func (a *Server) replayReceived(ctx context.Context, q recipients.Query) (recipi
 	done, err := a.AwaitReplaySlot(waiting)
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeUnavailable, "this node is answering %d other requests that read the whole "+
-			"log, which is the maximum: try again, use another node, or search without with_rooms", MaxRebuilds)
+			"log, which is the maximum: try again, use another node, or search with with_rooms=false", MaxRebuilds)
 	}
 	defer done()
 	return a.Received.Find(ctx, a.Recipients(), q)
@@ -78,7 +76,7 @@ func (a *Server) receivedQuery(of Audience) (recipients.Query, error) {
 // request's record, and the caller must not send the count before that record.
 func (a *Server) LeftOut(r *http.Request, of Audience, scope *event.Disclosure, count FurtherHits,
 ) adminapi.ReceivedLeftOut {
-	if asksWithRooms(r) || of.After != 0 || len(of.People.People) == 0 {
+	if of.People.WithRooms || of.After != 0 || len(of.People.People) == 0 {
 		return adminapi.ReceivedLeftOut{}
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), a.CountWithin)
@@ -115,4 +113,12 @@ func (a *Server) receivedBeyond(ctx context.Context, of Audience) (recipients.Re
 		return !exists || searched
 	})
 	return more, err
+}
+
+// WarnOfImportedMessages adds to the first page of a search which imported messages the search may miss.
+func (a *Server) WarnOfImportedMessages(w http.ResponseWriter, r *http.Request, of Audience) {
+	q := ByPerson{People: of.People.Tenures, Rooms: of.Rooms, Since: of.Since, Reach: of.People.Reach}
+	if of.After == 0 {
+		AddWarnings(w, a.ImportedMessageWarnings(r.Context(), of.State, q))
+	}
 }

@@ -56,13 +56,16 @@ func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.Roo
 	return texts, err
 }
 
-// FileContents is the parameter that extends a search to the contents of files.
-var FileContents = Param{Name: "file_contents", Kind: "boolean",
+// FileContents is the parameter with which a caller can leave the contents of files out of a search.
+var FileContents = Param{Name: "file_contents", Kind: "boolean", Default: true,
 	Doc: "also find messages and uploads by the contents of their files, and show excerpts"}
+
+// WantsFileContents reports whether a compliance search includes the contents of files.
+func WantsFileContents(r *http.Request) bool { return r.URL.Query().Get(FileContents.Name) != "false" }
 
 // SearchFiles returns the search of the contents of files that a request asks for, or nil, and notes it in a scope.
 func SearchFiles(r *http.Request, d *desk.Desk, q event.Query, scope *event.Disclosure) (*filesearch.Search, error) {
-	if r.URL.Query().Get(FileContents.Name) != "true" {
+	if !WantsFileContents(r) {
 		return nil, nil
 	}
 	files, err := d.SearchFiles(r.Context(), q)
@@ -90,7 +93,10 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		return err
 	}
 	what := "left out: the contents of "
-	count, why := len(within), ". To search them, add --file-contents, or file_contents=true in the API"
+	count, why := len(within), ""
+	if WantsFileContents(r) {
+		why = ", which are searched only for words with a letter or a digit, in any case"
+	}
 	if q.InFiles != nil {
 		counts := filesearch.Counts{}
 		for _, file := range within {

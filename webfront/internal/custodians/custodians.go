@@ -4,11 +4,12 @@ package custodians
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"parley/internal/admin/objects"
+	"parley/internal/past/memberships"
 	"parley/internal/past/recipients"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -17,14 +18,34 @@ import (
 
 // Selection is the people whom a query names.
 type Selection struct {
+	objects.Reach
 	// People has the addresses that mean these people now, ascending. It is empty only if the query names nobody.
 	People []event.Principal
 	// Tenures says under which addresses the people have written, and when.
 	Tenures event.Tenures
 	// Conversations has the people's direct conversations, ascending, if the query asks for them.
 	Conversations []event.RoomID
+	// Groups has the groups that the query names.
+	Groups []Group
 	// Notes tell the user who is left out, and how to ask for them.
 	Notes []string
+}
+
+// Group is a group of a selection.
+type Group struct {
+	Name    string
+	Members int // how many people it stands for
+}
+
+// Question names people. A name is an address, the id or display name of a person, group:NAME, hold:NAME, admin:NAME
+// or node:NAME.
+type Question struct {
+	Names []string
+	objects.Reach
+	// A group means everybody who was in it at some time of Period, also through nested groups.
+	Period event.Period
+	// PresentMembers says that a group means only its present members.
+	PresentMembers bool
 }
 
 // Resolver answers from one state, and from the log up to that state.
@@ -34,18 +55,13 @@ type Resolver struct {
 	Index *auditindex.Index // nil: the whole log is read
 }
 
-// Resolve returns the people whom some names mean. A name is an address, the id or display name of a person,
-// group:NAME, hold:NAME, admin:NAME or node:NAME. A group means its present members, including those of nested groups.
-func (r Resolver) Resolve(ctx context.Context, names []string, withConversations bool) (Selection, error) {
-	if withConversations && len(names) == 0 {
-		return Selection{}, chat.Refuse(chat.CodeInvalid,
-			"with_conversations needs the people or groups whose direct conversations are wanted")
-	}
-	held, names, err := SplitHolds(r.State, names)
+// Resolve returns the people whom a question means.
+func (r Resolver) Resolve(ctx context.Context, q Question) (Selection, error) {
+	held, names, err := SplitHolds(r.State, q.Names)
 	if err != nil {
 		return Selection{}, err
 	}
-	sel := Selection{People: held}
+	sel := Selection{Reach: q.Reach, People: held}
 	var others []string
 	for _, name := range names {
 		if isAdminOrNode(name) {
@@ -58,8 +74,9 @@ func (r Resolver) Resolve(ctx context.Context, names []string, withConversations
 	if err != nil {
 		return Selection{}, err
 	}
+	membersOf := r.membersFor(ctx, &q)
 	for _, who := range named {
-		if err := sel.add(r.State, who); err != nil {
+		if err := sel.add(r.State, who, membersOf); err != nil {
 			return Selection{}, err
 		}
 	}
@@ -68,7 +85,7 @@ func (r Resolver) Resolve(ctx context.Context, names []string, withConversations
 	sel.Tenures = r.State.People().Find(sel.People...)
 	sel.Notes = append(sel.Notes, Notes(LeftOut(r.State, sel.People, names))...)
 	sel.Notes = append(sel.Notes, misdatedNotes(r.State, sel.Tenures)...)
-	if withConversations {
+	if q.HasConversations() {
 		sel.Conversations, err = r.Conversations(ctx, sel.Tenures)
 	}
 	return sel, err
@@ -78,8 +95,34 @@ func isAdminOrNode(name string) bool {
 	return strings.HasPrefix(name, "admin:") || strings.HasPrefix(name, "node:")
 }
 
+// groupMembers returns the addresses that mean the members of a group now.
+type groupMembers func(group event.Principal) ([]event.Principal, error)
+
+// membersFor returns the groupMembers of a question. It reads the log once, and only if it is called.
+func (r Resolver) membersFor(ctx context.Context, q *Question) groupMembers {
+	read := sync.OnceValues(func() (*memberships.History, error) {
+		return memberships.Read(ctx, r.Log, r.Index, r.State)
+	})
+	return func(group event.Principal) (members []event.Principal, err error) {
+		if q.PresentMembers {
+			for member := range r.State.Directory().UsersIn(group) {
+				members = append(members, member.URI)
+			}
+			return members, nil
+		}
+		history, err := read()
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range history.During(group, q.Period) {
+			members = append(members, r.State.People().Name(id))
+		}
+		return members, nil
+	}
+}
+
 // add adds a person, or the members of a group. It refuses an empty group, because no people would mean everybody.
-func (sel *Selection) add(s *chat.State, who event.Principal) error {
+func (sel *Selection) add(s *chat.State, who event.Principal, membersOf groupMembers) error {
 	id, isGroup := who.Group()
 	if !isGroup {
 		sel.People = append(sel.People, who)
@@ -89,17 +132,16 @@ func (sel *Selection) add(s *chat.State, who event.Principal) error {
 	if group == nil {
 		return chat.Refuse(chat.CodeNotFound, "there is no group with the id %s", id)
 	}
-	before := len(sel.People)
-	for member := range s.Directory().UsersIn(who) {
-		sel.People = append(sel.People, member.URI)
+	members, err := membersOf(who)
+	if err != nil {
+		return err
 	}
-	if len(sel.People) == before {
-		return chat.Refuse(chat.CodeInvalid, "group %q has no members; name former members by their addresses",
-			group.Info.Name).Because(chat.CauseEmptyGroup, "")
+	if len(members) == 0 {
+		return chat.Refuse(chat.CodeInvalid, "group %q has no members in this period", group.Info.Name).
+			Because(chat.CauseEmptyGroup, "")
 	}
-	sel.Notes = append(sel.Notes, fmt.Sprintf(
-		"group %+q means its present members (%d); to include former members, add their addresses",
-		group.Info.Name, len(sel.People)-before))
+	sel.People = append(sel.People, members...)
+	sel.Groups = append(sel.Groups, Group{Name: group.Info.Name, Members: len(members)})
 	return nil
 }
 

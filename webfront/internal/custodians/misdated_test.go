@@ -25,7 +25,7 @@ func TestQueryWarnsOfMisdatedOwner(t *testing.T) {
 			}
 		}
 		for _, name := range []string{"ann@a.test", "former@a.test"} {
-			selected, err := Resolver{State: s}.Resolve(t.Context(), []string{name}, false)
+			selected, err := Resolver{State: s}.Resolve(t.Context(), Question{Names: []string{name}})
 			warned := strings.Contains(strings.Join(selected.Notes, "\n"), "the clock was ahead")
 			if err != nil || warned != (ahead != 0) {
 				t.Errorf("%s, log ahead by %d: %q, %v", name, ahead, selected.Notes, err)

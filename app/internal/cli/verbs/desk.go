@@ -25,8 +25,14 @@ var Via = Option{Name: "via", Kind: Switch, Help: "without effect: --csv always 
 var AllTexts = Option{Name: "all-texts", Kind: Flag, Query: true,
 	Help: "also list what is no message, such as topics and blocked texts; on unless you give --all-texts=false"}
 
-var fileContents = Option{Name: "file-contents", Kind: Switch, Query: true,
-	Help: "also find the words in the contents of files, and show excerpts"}
+// FileContents is an option of the compliance searches.
+var FileContents = Option{Name: "file-contents", Kind: Flag, Query: true,
+	Help: "also find the words in the contents of files, and show excerpts; on unless you give --file-contents=false"}
+
+// WithRooms is an option of the compliance searches.
+var WithRooms = Option{Name: "with-rooms", Kind: Flag, Query: true,
+	Help: "for the people named, also what they received or read; " +
+		"on unless you give --with-rooms=false or --with-conversations"}
 
 var matchClause = Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"},
 	Help: "instead of operators: every word (all), any of the words (or), or the words as one phrase (exact)"}
@@ -34,12 +40,12 @@ var matchClause = Option{Name: "match-clause", Value: "CLAUSE", Values: []string
 // Options of the searches for the messages of people.
 var (
 	postedBy = Option{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "AUTHORS",
-		Help: "only messages by these people, the members of group:NAME or the custodians of hold:NAME, " +
-			"separated by commas"}
-	withTheirConversations = Option{Name: "with-conversations", Kind: Switch, Query: true,
-		Help: "for the people named, also what others wrote to them in direct conversations"}
-	withTheirRooms = Option{Name: "with-rooms", Kind: Switch, Query: true,
-		Help: "for the people named, also what they received or read in any room; includes --with-conversations"}
+		Help: "only what these people, the members of group:NAME in the period or the custodians of hold:NAME " +
+			"wrote or received, separated by commas"}
+	withTheirConversations = Option{Name: "with-conversations", Kind: Flag, Query: true,
+		Help: "of what the people named received, list what others wrote to them in direct conversations"}
+	withRoomsOnRequest = Option{Name: "with-rooms", Kind: Switch, Query: true,
+		Help: "for the people named, also what they received or read in the room"}
 )
 
 // Reason is an option of all commands that can erase messages, or need a second administrator.
@@ -69,7 +75,7 @@ func desk() []Verb {
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
 				Help: "only messages with these words or phrases"},
 				matchClause,
-				postedBy, withTheirConversations, withTheirRooms, AllTexts, fileContents, inHold, csv,
+				postedBy, withTheirConversations, WithRooms, AllTexts, FileContents, inHold, csv,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
 				id("after", "continue after the hit with this offset, which is the last column"), size),

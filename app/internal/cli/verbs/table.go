@@ -201,7 +201,7 @@ func messages() []Verb {
 				"messages.\nAll versions of a message are shown, " +
 				"and also messages that were posted while the history was off.",
 			Method: http.MethodGet, Path: "/rooms/{}/messages", Right: roles.MessageRead,
-			Options: append(query(matching...), withTheirConversations, withTheirRooms, resultSize)},
+			Options: append(query(matching...), withTheirConversations, withRoomsOnRequest, resultSize)},
 		{Words: "message search", Arg: Several, ArgWord: "WORDS", ArgFlag: "filter", ArgKey: "filter", Short: "Find messages in all rooms", Lines: true, Slow: true,
 			Long: "A message is found if it has all the words. Combine words and phrases with AND, OR, NOT and\n" +
 				"brackets, as in '(merger OR \"next year\") NOT lunch'. Operators are written in capitals, and are\n" +
@@ -210,7 +210,7 @@ func messages() []Verb {
 				"and in earlier versions of messages. The audit log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
-				postedBy, withTheirConversations, withTheirRooms, AllTexts, fileContents, inHold,
+				postedBy, withTheirConversations, WithRooms, AllTexts, FileContents, inHold,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
 				matchClause,
@@ -222,7 +222,7 @@ func messages() []Verb {
 				"--what-if lists the messages that would be removed or replaced. Check the result with --id: " +
 				"a later filter writes its words into the audit log again.\n" +
 				"--filter ignores the contents of files. Find such messages with " +
-				"`parley message find --file-contents`, and remove them by --id.",
+				"`parley message find`, and remove them by --id.",
 			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true,
 			Question: "Remove or replace " + Count + " of room %s, for good?",
 			Options: slices.Concat([]Option{{Name: "remove", Kind: Switch, Help: "remove the messages without a replacement text"},
@@ -348,12 +348,13 @@ func holds() []Verb {
 					Help: "keep the messages of all rooms in these categories, separated by commas; " +
 						"\"\" empties the list"},
 				{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "CUSTODIANS",
-					Help: "keep only messages by these people, separated by commas: alice@example.com, alice, " +
-						"a display name, or group:NAME for whoever is or becomes a member; \"\" for all"},
+					Help: "keep only what these people wrote or received, separated by commas: alice@example.com, " +
+						"alice, a display name, or group:NAME for whoever was, is or becomes a member; \"\" for all"},
 				{Name: "with-conversations", Kind: Flag,
-					Help: "also keep what others wrote to these people in direct conversations"},
+					Help: "in a new hold: of what these people received, keep only their direct conversations"},
 				{Name: "with-rooms", Kind: Flag,
-					Help: "also keep what these people received or read in any room, including direct conversations"},
+					Help: "also keep what these people received or read; on in a new hold, " +
+						"unless you give --with-rooms=false or --with-conversations"},
 				{Name: "remark", Value: "TEXT", Help: "why you change the hold; its reason stays"},
 				{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
 					Help: "keep only messages posted at this time or later"},

@@ -10,8 +10,8 @@ import (
 // The custodians of a legal hold are the people whom it names, by address or through a group.
 
 // HoldAfter returns a legal hold as it would be with a new definition, including the members of its groups.
-func (s *State) HoldAfter(name string, info event.HoldInfo) holds.Hold {
-	return s.HoldTable.After(s.Dir, &s.PeopleTable, name, info)
+func (s *State) HoldAfter(name string, info event.HoldInfo, former ...event.FormerMember) holds.Hold {
+	return s.HoldTable.After(s.Dir, &s.PeopleTable, name, info, former...)
 }
 
 // Custodians returns the accounts that a hold names, by address or through a group, ascending.
@@ -54,7 +54,7 @@ type custodianChange struct {
 func (s *State) beforeCustodianChange(e *event.Envelope) custodianChange {
 	switch v := e.Event.(type) {
 	case *event.HoldSet:
-		return custodianChange{members: s.HoldAfter(v.Hold, v.Info).Members}
+		return custodianChange{members: s.HoldAfter(v.Hold, v.Info, v.FormerMembers...).Members}
 	case *event.UserChanged:
 		return custodianChange{formerID: s.PeopleTable.ID(v.User)}
 	case *event.FormatRaised:

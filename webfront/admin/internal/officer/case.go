@@ -28,7 +28,7 @@ type caseCounter interface {
 func (a *API) caseRoutes() []core.Route {
 	choice := []core.Param{{Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name; default: all rooms"},
 		{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, " +
-			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
+			"group:NAME for its members in the period, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
 			"which matches the user and the administrator of that name; default: everybody"},
 		core.WithConversations, core.WithRooms, caseOfHold,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
@@ -101,8 +101,9 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	v := core.QueryOf(r)
 	q = adminapi.CaseQuery{Rooms: v.Values["room"], People: v.Values["user"], Format: objects.Lower(v.Get("format")),
 		Since: v.Time("since"), Until: v.Time("until"), Earlier: v.Size("earlier"), Options: map[string]string{}}
-	q.WithConversations = v.Get(core.WithConversations.Name) == "true"
-	q.WithRooms = v.Get(core.WithRooms.Name) == "true"
+	reach, err := objects.ReachIn(v.Values, len(q.People) > 0)
+	v.Fail(err)
+	q.WithConversations, q.WithRooms = reach.WithConversations, reach.WithRooms
 	if v.Err != nil {
 		return q, v.Err
 	}

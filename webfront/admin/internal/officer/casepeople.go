@@ -39,13 +39,6 @@ func (a *API) splitCaseLists(ctx context.Context, q *adminapi.CaseQuery) error {
 // resolveCasePeople replaces the groups and holds in a query by their people, and finds the earlier owners that the
 // query leaves out. The prover looks the other names up in the log, which also knows removed people.
 func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) error {
-	if q.WithConversations && len(q.People) == 0 {
-		return chat.Refuse(chat.CodeInvalid,
-			"with_conversations needs the people or groups whose direct conversations are wanted")
-	}
-	if q.WithRooms && len(q.People) == 0 {
-		return core.ErrRoomsOfNobody()
-	}
 	state := a.Pool.State()
 	held, typed, err := custodians.SplitHolds(state, q.People)
 	if err != nil {
@@ -55,15 +48,12 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	for _, custodian := range held {
 		q.People = append(q.People, custodian.Address())
 	}
-	for _, name := range typed {
-		if !objects.NamesGroup(name) {
-			continue
-		}
-		if err := a.addCaseGroup(ctx, state, q, name); err != nil {
-			return err
-		}
+	groups := slices.DeleteFunc(typed, func(name string) bool { return !objects.NamesGroup(name) })
+	if err := a.addCaseGroups(ctx, state, q, groups); err != nil {
+		return err
 	}
-	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms}
+	selection := core.ByPerson{Since: q.Since,
+		Reach: objects.Reach{WithConversations: q.WithConversations, WithRooms: q.WithRooms}}
 	for _, name := range q.People {
 		if who, err := objects.Author(state, name); err == nil {
 			selection.People = append(selection.People, state.People().Find(who)...)
@@ -101,20 +91,16 @@ func (a *API) caseRooms(ctx context.Context, state *chat.State, typed []string) 
 	return rooms, nil
 }
 
-// addCaseGroup adds the members of the group that a name means to the people of a query.
-func (a *API) addCaseGroup(ctx context.Context, state *chat.State, q *adminapi.CaseQuery, name string) error {
-	members, err := a.Resolver(state).Resolve(ctx, []string{name}, false)
+// addCaseGroups adds to the people of a query those who were in some groups during its period.
+func (a *API) addCaseGroups(ctx context.Context, state *chat.State, q *adminapi.CaseQuery, groups []string) error {
+	period := event.Period{Since: q.Since, Until: q.Until}
+	members, err := a.Resolver(state).Resolve(ctx, custodians.Question{Names: groups, Period: period})
 	if err != nil {
 		return err
 	}
-	named, err := objects.AuthorsAndGroups(state, []string{name})
-	if err != nil {
-		return err
+	for _, group := range members.Groups {
+		q.Groups = append(q.Groups, adminapi.CaseGroup(group))
 	}
-	id, _ := named[0].Group()
-	q.Groups = append(q.Groups,
-		adminapi.CaseGroup{Name: state.Directory().Group(id).Info.Name, Members: len(members.People)})
-	q.Notes = append(q.Notes, members.Notes[0]) // the others name earlier owners, which the caller finds for all people
 	for _, member := range members.People {
 		q.People = append(q.People, member.Address())
 	}

@@ -116,8 +116,8 @@ func (a *API) warnOfImports(ctx context.Context, w http.ResponseWriter, s *chat.
 	if h.Released {
 		return
 	}
-	q := core.ByPerson{People: h.People(s.People()), WithConversations: h.Info.WithConversations,
-		WithRooms: h.Info.WithRooms}
+	q := core.ByPerson{People: h.People(s.People()), Since: h.Info.From,
+		Reach: objects.Reach{WithConversations: h.Info.WithConversations, WithRooms: h.Info.WithRooms}}
 	if len(h.Info.Categories) == 0 {
 		q.Rooms = h.Info.Rooms
 	}

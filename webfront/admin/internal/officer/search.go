@@ -78,7 +78,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if v.Err != nil {
 		return v.Err
 	}
-	people, err := a.SelectPeople(w, r, d.State, v.Values[core.PostedBy.Name])
+	people, err := a.SelectPeople(w, r, d.State, when)
 	if err != nil {
 		return err
 	}
@@ -98,6 +98,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	a.WarnOfImportedMessages(w, r, audience)
 	scope.Conversations = byOthers.Rooms()
 	if q.InFiles, err = core.SearchFiles(r, d, q.Query, &scope); err != nil {
 		return err
@@ -147,7 +148,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
 	if asCSV {
-		return download.Table(w, "hits.csv", desk.HitRows(hits.Page, v.Get(core.FileContents.Name) == "true"))
+		return download.Table(w, "hits.csv", desk.HitRows(hits.Page, core.WantsFileContents(r)))
 	}
 	if len(hits.Page) == n && hits.Total > n {
 		var last event.Offset

@@ -44,8 +44,8 @@ func (d Decider) unrecordedLeap() *event.DeletionPaused {
 	return pause
 }
 
-// FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
-// changes nothing if the pool uses the format already.
+// FinishUpgrade makes the pool use a newer format, and widens its legal holds on people. Afterwards no node can go back
+// to an earlier release. The command changes nothing if the pool uses the format already.
 type FinishUpgrade struct {
 	Members []event.NodeID `wire:"1"` // all nodes of the pool
 	Format  string         `wire:"2"` // in the form of State.Format
@@ -69,7 +69,11 @@ func (d Decider) FinishUpgrade(c *FinishUpgrade) (rules.Decision, error) {
 	if obstacles := d.State.UpgradeObstacles(c.Members); len(obstacles) > 0 {
 		return rules.Decision{}, RefuseUpgrade(obstacles)
 	}
-	return d.One("", &event.FormatRaised{Format: format}, rules.Result{})
+	var events []event.Draft
+	for _, widening := range d.State.HoldWidenings() {
+		events = append(events, d.Draft("", widening))
+	}
+	return rules.Decision{Events: append(events, d.Draft("", &event.FormatRaised{Format: format}))}, nil
 }
 
 // RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.

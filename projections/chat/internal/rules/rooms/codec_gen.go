@@ -254,6 +254,7 @@ func (m *SetHold) Code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 	c.Bool(3, &m.Create)
 	wire.Uint(c, 4, &m.Revision)
+	wire.Subs(c, 5, &m.FormerMembers, (*event.FormerMember).Code)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -29,6 +29,8 @@ type SetHold struct {
 	Info     event.HoldInfo `wire:"2"`
 	Create   bool           `wire:"3"` // fail if the hold exists
 	Revision event.Offset   `wire:"4"`
+
+	FormerMembers []event.FormerMember `wire:"5"` // only the audit log knows them, so the caller looks them up
 }
 
 // ReleaseHold ends a legal hold.
@@ -76,7 +78,7 @@ func (d Decider) SetHold(c *SetHold) (rules.Decision, error) {
 	}
 	old, exists := d.State.HoldTable.Hold(c.Hold)
 	active := exists && !old.Released
-	next := d.State.HoldAfter(c.Hold, info)
+	next := d.State.HoldAfter(c.Hold, info, c.FormerMembers...)
 	if err := d.checkGroups(&old, &next); err != nil {
 		return rules.Decision{}, err
 	}
@@ -95,7 +97,7 @@ func (d Decider) SetHold(c *SetHold) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Changed(fmt.Sprintf("legal hold %q", c.Hold), "hold get", c.Revision, old.Revision)
 	case !active && c.Revision != 0:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot change legal hold %q: it was released after you read it; leave out the revision to set it again", c.Hold).Breaks("R13", "")
-	case active && sameHold(&old.Info, &info) &&
+	case active && sameHold(&old.Info, &info) && slices.Equal(old.Members, next.Members) &&
 		(info.AsOf == old.Info.AsOf ||
 			slices.Equal(old.People(&d.State.PeopleTable), next.People(&d.State.PeopleTable))):
 		return rules.Decision{}, nil
@@ -106,7 +108,7 @@ func (d Decider) SetHold(c *SetHold) (rules.Decision, error) {
 	case authors > maxHoldAuthors:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot set legal hold %q: all holds together would name %d authors; the maximum is %d", c.Hold, authors, maxHoldAuthors)
 	}
-	return d.One("", &event.HoldSet{Hold: c.Hold, Info: info}, rules.Result{})
+	return d.One("", &event.HoldSet{Hold: c.Hold, Info: info, FormerMembers: c.FormerMembers}, rules.Result{})
 }
 
 // checkHold refuses an invalid definition, and sorts the lists of a valid one. head is the offset of the last event.
