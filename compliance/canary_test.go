@@ -302,6 +302,7 @@ func newMarked(t *testing.T) *marked {
 		Refused: []event.RefusedFile{{Name: "mail.eml", Reason: x()}}, Lock: event.FeedLock{Bucket: x(), Folder: x(), Version: x(), Mode: x()}}})
 	node(&chatcmd.ChangeFeedHold{Change: event.FeedHoldChanged{Feed: "mail", Step: event.FeedHoldSetting, Failure: x(),
 		Exceptions: []event.FeedHoldException{{Foreign: []string{x()}}}}})
+	node(&chatcmd.RecordFeedCheck{Feed: "mail", Found: event.FeedDamage{Files: 1, Findings: x()}})
 	admin(&chat.ReleaseFeed{Feed: "mail", Mails: 1, Reason: x()})
 	admin(&chat.PauseFeed{Feed: "mail", Reason: x()})
 	admin(&chat.RemoveFeed{Feed: "mail"})

@@ -101,6 +101,7 @@ func (g *gone) redact(e *event.Envelope) event.Envelope {
 	redacted := *e
 	if !e.Erased && g.has(e) {
 		redacted.Event, redacted.Erased = event.WithoutBody(e.Event, e.Salted), true
+		redacted.BodySalt = event.BodySalt{}
 	}
 	return redacted
 }

@@ -9,7 +9,11 @@ func (e *Envelope) LogTime() Time { return e.At + e.Ahead }
 
 // envelope returns the event at a position, without its hashes.
 func (e *Entry) envelope(i int, d *Draft) Envelope {
-	return Envelope{Offset: e.Base + Offset(i), At: e.At - d.Ahead, Meta: d.Meta, Event: d.Event}
+	out := Envelope{Offset: e.Base + Offset(i), At: e.At - d.Ahead, Meta: d.Meta, Event: d.Event}
+	if d.Salted {
+		out.BodySalt = saltOf(e.Body(i))
+	}
+	return out
 }
 
 // TimeSkipped says that the time has moved on by more than the leader has measured: it was not running, or the clock

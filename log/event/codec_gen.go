@@ -101,6 +101,7 @@ const (
 	KindMonitoringNoticeSet      Kind = 118
 	KindMonitoringNoticeAccepted Kind = 119
 	KindFeedReleased             Kind = 120
+	KindFeedChecked              Kind = 121
 	KindEnrolmentLinkIssued      Kind = 126
 	KindReadMarkersMoved         Kind = 129
 	KindMarked                   Kind = 130
@@ -265,6 +266,7 @@ var declaredKinds = []row{
 	rowOf[MonitoringNoticeSet](),
 	rowOf[MonitoringNoticeAccepted](),
 	rowOf[FeedReleased](),
+	rowOf[FeedChecked](),
 	rowOf[EnrolmentLinkIssued](),
 	rowOf[ReadMarkersMoved](),
 	rowOf[Marked](),
@@ -613,6 +615,9 @@ func (*MonitoringNoticeAccepted) Kind() Kind { return KindMonitoringNoticeAccept
 
 // Kind implements Event.
 func (*FeedReleased) Kind() Kind { return KindFeedReleased }
+
+// Kind implements Event.
+func (*FeedChecked) Kind() Kind { return KindFeedChecked }
 
 // Kind implements Event.
 func (*EnrolmentLinkIssued) Kind() Kind { return KindEnrolmentLinkIssued }
@@ -1264,6 +1269,11 @@ func (m *FactorsReset) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 }
 
+func (m *FeedChecked) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Feed)
+	c.Sub(2, m.Damage.Code)
+}
+
 func (m *FeedClaimed) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
 	wire.Uint(c, 2, &m.Epoch)
@@ -1277,6 +1287,15 @@ func (m *FeedCut) code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Last)
 	c.Bool(5, &m.Smaller)
 	wire.Str(c, 6, &m.Format)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *FeedDamage) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.First)
+	wire.Uint(c, 2, &m.Last)
+	wire.Uint(c, 3, &m.Files)
+	wire.Str(c, 4, &m.Findings)
+	c.Bool(5, &m.InBucket)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1345,6 +1364,8 @@ func (m *FeedReceipt) Code(c *wire.Coder) {
 	wire.Uint(c, 8, &m.Limit)
 	wire.Subs(c, 9, &m.Refused, (*RefusedFile).Code)
 	c.Sub(10, m.Lock.Code)
+	c.Bool(11, &m.Salted)
+	wire.Uint(c, 12, &m.ListedBytes)
 }
 
 func (m *FeedReleased) code(c *wire.Coder) {

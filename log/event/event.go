@@ -151,6 +151,8 @@ type Envelope struct {
 	Event  Event
 	Leaf   [sha256.Size]byte // RFC 6962 section 2.1 leaf hash of the stored event bytes
 	Erased bool              // the body was erased by a removal; the other fields of Event are there
+	// BodySalt is as secret as the body, and is erased with it. No dump, feed or answer may show it.
+	BodySalt BodySalt `json:"-"`
 }
 
 // Kind returns the kind of the event.

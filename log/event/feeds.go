@@ -187,6 +187,11 @@ type FeedReceipt struct {
 	Refused []RefusedFile `wire:"9" json:",omitempty" hidden:"label"`
 
 	Lock FeedLock `wire:"10" json:",omitzero" since:"v0.3" hidden:"label"` // only if the target is a locked bucket
+
+	// The files have salts, so that Bytes and SHA256 confirm no guess of an erased text.
+	Salted bool `wire:"11" json:",omitempty" since:"v0.8"`
+	// If Name is a list: the size of the listed files, rounded up to a multiple of 1,024.
+	ListedBytes uint64 `wire:"12" json:",omitempty" since:"v0.8" hidden:"label"`
 }
 
 func (*FeedReceipt) traits() KindTraits {

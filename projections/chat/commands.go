@@ -86,6 +86,7 @@ var commands = []row{
 	command(120, admins(roles.FeedChange), pool.Decider.ReleaseFeed),
 	command(240, admins(roles.PoolItself), pool.Decider.ChangeFeedHold),
 	command(121, admins(roles.FeedChange), pool.Decider.RetireDeliveries),
+	command(122, admins(roles.PoolItself), pool.Decider.RecordFeedCheck),
 
 	command(60, admins(roles.PolicyChange), pool.Decider.SetPolicy),
 	command(61, admins(roles.PolicyChange), pool.Decider.RemovePolicy),

@@ -98,7 +98,7 @@ var sentTexts = strings.Fields(`
 	CategoryInfo.Name FactorRefused.Address ApprovalAsked.Right ApprovalAsked.Action FeedOption.Name
 	CategoryInfo.ArchiveFeeds DirectorySet.Directory DirectoryRemoved.Directory DirectorySynced.Directory
 	HoldSet.Hold HoldReleased.Hold FeedSet.Feed FeedRemoved.Feed FeedPaused.Feed FeedResumed.Feed FeedReleased.Feed
-	FeedRetired.Feed GroupInfo.ClaimValue HoldTermsSet.Hold HoldMarksSet.Hold HoldExported.Hold
+	FeedRetired.Feed FeedChecked.Feed GroupInfo.ClaimValue HoldTermsSet.Hold HoldMarksSet.Hold HoldExported.Hold
 	FeedInfo.Adapter FeedInfo.Kinds WallInfo.Name WallRemoved.Name NodeStarted.Version FormatRaised.Format
 	SettingChange.Key SettingChange.Old SettingChange.New TraceStarted.Address AdminRead.Address
 `)

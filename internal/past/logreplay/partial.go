@@ -54,6 +54,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 
 	event.KindFeedSet, event.KindFeedRemoved, event.KindFeedPaused, event.KindFeedResumed, event.KindFeedClaimed,
 	event.KindFeedCut, event.KindFeedReceipt, event.KindFeedReleased, event.KindFeedHoldChanged, event.KindFeedRetired,
+	event.KindFeedChecked,
 	event.KindHoldSet, event.KindHoldReleased, event.KindHoldResolved,
 	event.KindApprovalsSet, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
 

@@ -289,6 +289,14 @@ func (m *ReceiptGroup) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *RecordFeedCheck) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Feed)
+	wire.Uint(c, 2, &m.First)
+	wire.Uint(c, 3, &m.Last)
+	c.Sub(4, m.Found.Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RecordFileRead) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.File)
 	wire.Uint(c, 2, &m.Upload)

@@ -49,6 +49,14 @@ type RetireDeliveries struct {
 	Until event.Time   `wire:"3"`
 }
 
+// RecordFeedCheck reports a check of the stored files of a feed's deliveries with the events First..Last.
+type RecordFeedCheck struct {
+	Feed  string           `wire:"1"`
+	First event.Offset     `wire:"2"`
+	Last  event.Offset     `wire:"3"`
+	Found event.FeedDamage `wire:"4"` // zero: nothing is wrong with these deliveries
+}
+
 // SetFileReading turns the reading of the contents of files off, or on again.
 type SetFileReading struct {
 	Off bool `wire:"1"`

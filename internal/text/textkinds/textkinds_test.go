@@ -33,7 +33,7 @@ var notTyped = map[string]string{
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner
 		Setting*.Category SettingPublished.Setting.ExpireType MessageImported.Source FeedReceipt.* SignedIn.Client
 		AccountBound.Issuer AccountBound.Subject SignInConfirmed.Session DirectorySynced.Mark.* DeletionPaused.Detail
-		FeedHoldChanged.Exceptions.Foreign FeedHoldChanged.Failure MailboxNoted.Refusal`,
+		FeedHoldChanged.Exceptions.Foreign FeedHoldChanged.Failure MailboxNoted.Refusal FeedChecked.Damage.Findings`,
 	"network addresses": `AdminRead.Address SignedIn.Address SignInsRefused.Attempts.Address TraceStarted.Address
 		FactorRefused.Address`,
 	"references to what another event has named": `Feed*.Feed Directory*.Directory Room*.Info.AddIn

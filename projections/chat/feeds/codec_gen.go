@@ -28,6 +28,8 @@ func (m *Feed) code(c *wire.Coder) {
 	wire.Uint(c, 19, &m.HoldStep)
 	wire.Uint(c, 20, &m.Retired)
 	wire.Uint(c, 21, &m.RetiredAt)
+	c.Bool(22, &m.CutSalted)
+	c.Sub(23, m.Damage.Code)
 }
 
 func (m *clock) code(c *wire.Coder) {

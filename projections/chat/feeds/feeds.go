@@ -48,10 +48,17 @@ type Feed struct {
 
 	Retired   event.Offset `wire:"20"` // the deliveries up to this event may be deleted; 0: none
 	RetiredAt event.Offset `wire:"21"` // of the event.FeedRetired that says so
+
+	CutSalted bool             `wire:"22"` // the files of the open cut get salts; see SaltCut
+	Damage    event.FeedDamage `wire:"23"` // of the last event.FeedChecked
 }
 
 // Configured reports whether the feed is configured in the log, and not in the nodes' configuration files.
 func (f *Feed) Configured() bool { return f.Info.Adapter != "" && !f.Removed }
+
+func (f *Feed) closeCut() {
+	f.CutFirst, f.CutLast, f.CutInfo, f.CutFormat, f.CutSalted = 0, 0, event.FeedInfo{}, "", false
+}
 
 // SyslogAdapter is the adapter that sends security events to a SIEM, without message texts.
 const SyslogAdapter = "syslog"
@@ -154,6 +161,12 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 		f.HoldStep = e.Offset
 	case *event.FeedRetired:
 		f, err = t.retired(e, v)
+	case *event.FeedChecked:
+		if t.rows.Get(v.Feed) == nil {
+			return true, fmt.Errorf("there is no feed %s", v.Feed)
+		}
+		f = t.copyOf(v.Feed)
+		f.Damage = v.Damage
 	default:
 		return false, nil
 	}
@@ -168,7 +181,7 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 func (t *Feeds) DropOpenCuts(save table.Saver) {
 	for _, f := range slices.Collect(t.All()) {
 		if f.CutFirst != 0 {
-			f.CutFirst, f.CutLast, f.CutInfo, f.CutFormat = 0, 0, event.FeedInfo{}, ""
+			f.closeCut()
 			t.rows.Put(save, &f)
 		}
 	}
@@ -182,6 +195,14 @@ func (t *Feeds) SendFilesApart(name string, save table.Saver) {
 		f.CutFormat = event.Format06
 		t.rows.Put(save, f)
 	}
+}
+
+// SaltCut gives salts to the files of the cut that a feed has just begun. A cut from before format 0.8 is finished
+// without them, because its target may have some of its files already.
+func (t *Feeds) SaltCut(name string, save table.Saver) {
+	f := t.copyOf(name)
+	f.CutSalted = true
+	t.rows.Put(save, f)
 }
 
 // active returns a copy of a feed if it is active.
@@ -222,7 +243,7 @@ func (t *Feeds) received(e *event.Envelope, v *event.FeedReceipt) (*Feed, error)
 		return nil, fmt.Errorf("feed %s in epoch %d delivers events %d to %d, and gets a receipt for events %d to %d in epoch %d", v.Feed, f.Epoch,
 			f.CutFirst, f.CutLast, v.First, v.Last, v.Epoch)
 	}
-	f.CutFirst, f.CutLast, f.CutInfo, f.CutFormat = 0, 0, event.FeedInfo{}, ""
+	f.closeCut()
 	f.Receipt, f.Last, f.At = v.Last, *v, e.At
 	if n := uint64(len(v.Refused)); n > 0 {
 		if f.Refused == 0 {

@@ -32,6 +32,9 @@ func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) 
 		known, err = s.FeedTable.Fold(e, save)
 		if cut, ok := e.Event.(*event.FeedCut); ok && err == nil && s.Uses(event.Format06) {
 			s.FeedTable.SendFilesApart(cut.Feed, save)
+			if s.Uses(event.Format08) {
+				s.FeedTable.SaltCut(cut.Feed, save)
+			}
 		}
 	}
 	if !known && err == nil {
