@@ -6,10 +6,10 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
-	"parley/projections/chat/match"
 )
 
 // SetCompliance lets Search.Audit find what a query of the compliance search finds, in the place of Match and Parts.
@@ -19,7 +19,7 @@ var indexers = sync.Pool{New: func() any { return new(compliancequery.Indexer) }
 
 // addForCompliance adds the keys of a message to a field that has the terms of its folded text.
 func (f *field) addForCompliance(m *event.ChatMessage, folded string) {
-	text := compliancequery.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links))
+	text := compliancequery.Join(asread.Of(m).Texts(asread.Written))
 	if !f.addKeys(text, folded) {
 		f.row = appendOriginal(f.row, text)
 	}
@@ -48,6 +48,9 @@ func (c *candidates) meet(ctx context.Context, condition *compliancequery.Condit
 			one.meet(ctx, &condition.Operands[i])
 			met.Or(one.docs)
 			c.err = one.err
+			if met.GetCardinality() == c.docs.GetCardinality() {
+				break
+			}
 		}
 		c.docs = met
 	case !condition.IsKey:
@@ -56,5 +59,42 @@ func (c *candidates) meet(ctx context.Context, condition *compliancequery.Condit
 		c.keep(tagKey + need.Term)
 	default:
 		c.narrow(ctx, 0, func(visit func(string) bool) error { return c.keysContaining(need.Term, visit) })
+	}
+}
+
+// partsInList knows where a list of terms of one segment has the many parts of words that a long query needs.
+type partsInList struct {
+	finder *compliancequery.InsideFinder
+	places map[string][]int // nil until they are needed
+}
+
+// containing visits the terms that have a part, until visit returns false. It looks through a copy of the terms, which
+// is several hundred times faster than a walk through Bleve's dictionary.
+func (c *candidates) containing(part string, visit func(string) bool) error {
+	list, err := c.listOf(&c.terms, firstTerm, after(""))
+	c.inTerms.visit(list, part, visit)
+	return err
+}
+
+// keysContaining is containing for the terms with tagKey.
+func (c *candidates) keysContaining(part string, visit func(string) bool) error {
+	list, err := c.listOf(&c.keys, tagKey, after(tagKey))
+	c.inKeys.visit(list, part, visit)
+	return err
+}
+
+// visit visits the terms of the list that have a part. p may be nil.
+func (p *partsInList) visit(list []byte, part string, visit func(string) bool) {
+	if p == nil || !p.finder.Has(part) {
+		visitContaining(list, part, visit)
+		return
+	}
+	if p.places == nil {
+		p.places = p.finder.Places(list)
+	}
+	for _, at := range p.places[part] {
+		if start, end := termAround(list, at); !visit(string(list[start:end])) {
+			return
+		}
 	}
 }

@@ -1,12 +1,14 @@
 package search
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/lexicon"
 	"parley/internal/text/words"
@@ -55,6 +57,13 @@ func TestComplianceSearchEqualsScan(t *testing.T) {
 	for i := range texts {
 		prepared[i].Set(texts[i])
 	}
+	for _, word := range slices.Clone(lines[:20]) { // a long list narrows down in another way
+		list := compliancequery.List{Terms: []string{word}}
+		for i := range 40 {
+			list.Terms = append(list.Terms, fmt.Sprintf("absent%d", i))
+		}
+		lines = append(lines, list.Query().Text)
+	}
 	onlyAsPolicy := 0
 	for _, line := range lines {
 		compiled, err := compliancequery.Compile(event.Query{Text: line, Match: event.MatchBoolean}, &names)
@@ -70,7 +79,7 @@ func TestComplianceSearchEqualsScan(t *testing.T) {
 		policy, noPolicy := lexicon.Compile([]string{line}, lexicon.Options{Operators: true})
 		users, noSearch := words.Parse(line, words.Inside)
 		for i, text := range texts {
-			found := compiled.Finds(text)
+			found := compiled.FindsMessage(asread.Message{Text: text})
 			if slices.ContainsFunc(hits, func(h Hit) bool { return h.MessageID == uint64(i+1) }) != found {
 				t.Fatalf("%+q in %+q: the matcher says %v, and the index does not", line, text, found)
 			}

@@ -10,9 +10,9 @@ import (
 	index_api "github.com/blevesearch/bleve_index_api"
 	"github.com/google/uuid"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/words"
 	"parley/log/event"
-	"parley/projections/chat/match"
 )
 
 // The document of a message has one field. Its terms are those of the text, and tags. They have no positions and no
@@ -129,17 +129,15 @@ var present = &index_api.TokenFreq{}
 // textsOf returns the folded text in which users search, and that for auditors. The second also has the links and the words of the RTF
 // form, if these say more.
 func textsOf(m *event.ChatMessage) (users, auditors string) {
-	all, n := match.Texts(m.Title, m.Text, m.RTF, m.Links), 2
-	for _, l := range m.Links {
-		if l.Kind == event.LinkFile {
-			n++
-		}
-	}
-	users = words.FoldText(strings.TrimPrefix(strings.Join(all[:n], "\n"), "\n"))
+	const ofUsers = asread.Title | asread.Body | asread.FileName
+	message := asread.Of(m)
+	own, shown := message.Texts(ofUsers), message.Texts(asread.Shown)
+	others := message.Texts(asread.Written &^ ofUsers)
+	users = words.FoldText(strings.TrimPrefix(strings.Join(own, "\n"), "\n"), shown...)
 	spaced := func(text string) string { return " " + strings.Join(strings.Fields(text), " ") + " " }
-	for _, other := range all[n:] {
+	for _, other := range others {
 		if other != "" && !strings.Contains(spaced(users), spaced(words.FoldText(other))) {
-			return users, words.FoldText(strings.Join(all, "\n"))
+			return users, words.FoldText(strings.Join(append(own, others...), "\n"), shown...)
 		}
 	}
 	return users, users

@@ -90,7 +90,7 @@ func (s *Search) filesThatMayMatch(ctx context.Context, which *selection, asOf e
 // FilesThatMatch returns files whose terms alone show that a compliance search finds them, so that nobody has to read
 // their texts. Other files may match too.
 func (s *Search) FilesThatMatch(ctx context.Context, compiled *compliancequery.Query) (map[event.FileID]bool, error) {
-	if compiled.NeedsOriginals() {
+	if compiled.NeedsOriginals() || compiled.Inside() != nil { // a long list would read the terms once for each word
 		return nil, nil
 	}
 	return s.filesAmong(func(in *segment) *candidates {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/text/asread"
 	"parley/log/event"
 	"parley/projections/chat/match"
 	"parley/projections/projectionstest"
@@ -43,7 +44,9 @@ func TestFilterFindsWhatSearchFinds(t *testing.T) {
 		filter := match.New(event.Query{Text: q.Text, Match: clauses[q.Match]}).ThroughInvisible()
 		for _, h := range hits {
 			found[q.Match]++
-			if m := drafts[h.MessageID-1].Event.(*event.Posted); !filter.Means("", 0, match.Texts(m.Title, m.Text, m.RTF, m.Links)...) {
+			m := drafts[h.MessageID-1].Event.(*event.Posted)
+			texts := asread.Message{Title: m.Title, Text: m.Text, RTF: m.RTF, Links: m.Links}.Texts(asread.Written)
+			if !filter.Means("", 0, texts...) {
 				t.Fatalf("the search %+v finds %+v, the filter does not", q, m)
 			}
 		}

@@ -186,7 +186,8 @@ func (s *Search) AuditWithin(ctx context.Context, q MessageQuery, most int,
 func (q *MessageQuery) selection() (*selection, error) { return q.selectionFor(true) }
 
 func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
-	if len(q.Text) > MaxQueryBytes {
+	isList := q.compliance != nil && q.compliance.IsList() // it has limits of its own
+	if len(q.Text) > MaxQueryBytes && !isList {
 		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
 	}
 	s := selecting(q.Rooms, q.By)
@@ -214,7 +215,7 @@ func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
 	switch {
 	case n == 0 && (q.Text != "" || len(q.AnyPhrase) > 0 || users && !hasFilter):
 		return nil, invalid("there is no word to find; add one with a letter or a digit")
-	case n > maxWords && len(q.AnyPhrase) == 0:
+	case n > maxWords && len(q.AnyPhrase) == 0 && !isList:
 		return nil, invalid("there are %d words to find; the maximum is %d", n, maxWords)
 	}
 	if len(q.synonyms) > 0 {

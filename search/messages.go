@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 13
+	messagesVersion = 14
 )
 
 func messagesKind(log projections.Source) kind {

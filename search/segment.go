@@ -115,19 +115,9 @@ func (s *segment) walk(first, end string, visit func(string) bool) error {
 	}
 }
 
-// containing visits the terms that have a part, until visit returns false. It looks through a copy of the terms, which
-// is several hundred times faster than a walk through Bleve's dictionary.
-func (s *segment) containing(part string, visit func(string) bool) error {
-	list, err := s.listOf(&s.terms, firstTerm, after(""))
-	visitContaining(list, part, visit)
-	return err
-}
-
-// keysContaining is containing for the terms with tagKey.
-func (s *segment) keysContaining(part string, visit func(string) bool) error {
-	list, err := s.listOf(&s.keys, tagKey, after(tagKey))
-	visitContaining(list, part, visit)
-	return err
+// termAround returns the bounds of the term at a position in a list from listOf.
+func termAround(list []byte, at int) (start, end int) {
+	return bytes.LastIndexByte(list[:at], '\n') + 1, at + bytes.IndexByte(list[at:], '\n')
 }
 
 func visitContaining(rest []byte, part string, visit func(string) bool) {
@@ -136,7 +126,7 @@ func visitContaining(rest []byte, part string, visit func(string) bool) {
 		if at < 0 {
 			break
 		}
-		start, end := bytes.LastIndexByte(rest[:at], '\n')+1, at+bytes.IndexByte(rest[at:], '\n')
+		start, end := termAround(rest, at)
 		if !visit(string(rest[start:end])) {
 			break
 		}

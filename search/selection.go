@@ -74,6 +74,8 @@ type candidates struct {
 	err   error
 
 	hasNoRows bool // so terms are always worth reading
+
+	inTerms, inKeys *partsInList // may be nil
 }
 
 // candidates narrows down no further when ctx has ended.
@@ -109,6 +111,7 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 		c.mayMatch(ctx, &others[i])
 	}
 	if s.compliance != nil {
+		c.inTerms, c.inKeys = &partsInList{finder: s.compliance.Inside()}, &partsInList{finder: s.compliance.Inside()}
 		c.meet(ctx, s.compliance.Needs())
 		c.exact = false
 	}

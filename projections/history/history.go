@@ -20,6 +20,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"parley/internal/text/asread"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"
@@ -63,6 +64,11 @@ type Message struct {
 	Hidden bool // from users. The history has no such message: only auditors get it, from the log
 
 	VersionOf uint64 // only with Hidden; see event.MessageImported
+}
+
+// AsRead returns what the message has to read.
+func (m *Message) AsRead() asread.Message {
+	return asread.Message{Title: m.Title, Text: m.Text, RTF: m.RTF, Links: m.Links}
 }
 
 // Code reads or writes a row without the id, which is in the key.

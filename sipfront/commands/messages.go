@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/front/access/gate"
+	"parley/internal/text/asread"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -163,7 +164,8 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 	var failed error
 	shown := 0
 	keep := func(m *history.Message) bool {
-		if s.query.CaseSensitive && s.query.Text != "" && !means.Means(m.By, m.At, match.Texts(m.Title, m.Text, "", m.Links)...) {
+		const compared = asread.Written &^ asread.RichText
+		if s.query.CaseSensitive && s.query.Text != "" && !means.Means(m.By, m.At, m.AsRead().Texts(compared)...) {
 			return false
 		}
 		if failed = references.Stored(ctx, d.Pool, nil, room, m, f.context.References); failed != nil {

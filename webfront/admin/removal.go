@@ -13,10 +13,10 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
+	"parley/internal/text/asread"
 	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/match"
 	"parley/webfront/admin/core"
 	"parley/webfront/transfer/importer"
 )
@@ -148,7 +148,7 @@ func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 			continue
 		}
 		if sel.Query.Text != "" {
-			texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
+			texts := m.AsRead().Texts(asread.Written)
 			if !filter.Means(m.By, m.At, texts...) {
 				x.further = append(x.further, firstVersion(&m))
 				continue

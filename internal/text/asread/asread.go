@@ -1,50 +1,112 @@
-// Package asread gives a message as its readers saw it. A stored mention names an account, as in "@jjones", and readers
-// see the person's name: "@Judy Jones".
+// Package asread gives the text of a message as its readers saw it. Searches, content policies, the filters of removals
+// and the test for quotations all get it from Message.Parts, and differ only in the kinds of parts that they ask for.
 package asread
 
 import (
 	"cmp"
-	"strings"
+	"slices"
 
-	"parley/internal/text/spans"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 )
 
-// Pool is what this package needs of the room state.
-type Pool interface {
-	// Spans parses a text that an author posted at an event.
-	Spans(text string, by event.Principal, at event.Offset) []spans.Span
-	// Author returns the present address and name of the person who had an address at a time.
-	Author(address event.Principal, at event.Time) (now event.Principal, name string)
+// Message is what a version of a message has to read.
+type Message struct {
+	Title, Text, RTF string
+	Links            []event.Link
+	Named            string // Text from WithNames; empty: the names of the mentioned people are not known
 }
 
-// Text returns a stored text with the names of the mentioned people. Somebody without a name stays an account.
-func Text(pool Pool, stored string, by event.Principal, offset event.Offset, at event.Time) string {
-	if !strings.ContainsAny(stored, spans.AtSigns) {
-		return stored
-	}
-	all := pool.Spans(stored, by, offset)
-	if all == nil {
-		return stored
-	}
-	var text strings.Builder
-	for _, span := range Spans(pool, all, at) {
-		if span.Type == spans.Mention && span.Name != span.Address {
-			span.Text = "@" + span.Name
-		}
-		text.WriteString(span.Text)
-	}
-	return text.String()
+// Of returns what the message of an event has to read.
+func Of(m *event.ChatMessage) Message {
+	return Message{Title: m.Title, Text: m.Text, RTF: m.RTF, Links: m.Links}
 }
 
-// Spans gives each mention in a message of some time the present address and name of its person. The address stands
-// for a missing name. It changes all.
-func Spans(pool Pool, all []spans.Span, at event.Time) []spans.Span {
-	for i := range all {
-		if span := &all[i]; span.Type == spans.Mention {
-			now, name := pool.Author(event.Principal("sip:"+span.Address), at)
-			span.Address, span.Name = now.Address(), cmp.Or(name, now.Address())
+// Kind says what a Part is. Several kinds can be combined with |.
+type Kind uint
+
+// The kinds, in the order in which a message has its parts. The last three are further readings of the same words.
+const (
+	Title    Kind = 1 << iota
+	Body          // as it is stored, with markup and accounts
+	FileName      // the address of a file is a random id, so it is no part
+	Link          // the label or the address of a link that is no file
+	RichText      // all words of the RTF form, also the hidden ones
+	Named         // the body with the names of the mentioned people, if that differs
+	Shown         // the body without markup, if the markup has words, as the address of a label has
+	Copied        // what else a copy of the screen can have: the hosts of links, the title first, or the RTF form
+)
+
+// Written are the parts that are stored. The filter of a removal looks only at these, so it selects the same messages
+// in all releases. Content policies add Named; their terms see through markup, so a post needs no parsing for Shown.
+const Written = Title | Body | FileName | Link | RichText
+
+// Part is one text of a message.
+type Part struct {
+	Kind Kind
+	Text string // may be empty
+}
+
+// Parts returns the parts of some kinds. Those of other kinds cost nothing.
+func (m Message) Parts(kinds Kind) []Part {
+	parts := make([]Part, 0, 3+len(m.Links))
+	add := func(kind Kind, text string) {
+		if kinds&kind != 0 {
+			parts = append(parts, Part{kind, text})
 		}
 	}
-	return spans.WithWholeNames(all)
+	add(Title, m.Title)
+	add(Body, m.Text)
+	for _, link := range m.Links {
+		if link.Kind == event.LinkFile {
+			add(FileName, link.Name)
+		}
+	}
+	for _, link := range m.Links {
+		if link.Kind != event.LinkFile {
+			add(Link, link.Name)
+			add(Link, link.URI)
+		}
+	}
+	if kinds&RichText != 0 && m.RTF != "" {
+		add(RichText, rtf.Words(m.RTF))
+	}
+	body := cmp.Or(m.Named, m.Text)
+	if body != m.Text {
+		add(Named, body)
+	}
+	if kinds&(Shown|Copied) == 0 {
+		return parts
+	}
+	shown, withHosts := draw(body, m.Links)
+	if shown != body {
+		add(Shown, shown)
+	}
+	if kinds&Copied == 0 {
+		return parts
+	}
+	if withHosts != shown {
+		add(Copied, withHosts)
+	}
+	bodies := slices.Compact([]string{shown, withHosts})
+	if m.RTF != "" {
+		bodies = append(bodies, rtf.Shown(m.RTF))
+		add(Copied, bodies[len(bodies)-1])
+	}
+	if m.Title != "" {
+		for _, text := range bodies {
+			add(Copied, m.Title+"\n"+text)
+		}
+	}
+	return parts
+}
+
+// Texts returns the texts of Parts.
+func (m Message) Texts(kinds Kind) []string {
+	parts := m.Parts(kinds)
+	texts := make([]string, len(parts))
+	for i := range parts {
+		texts[i] = parts[i].Text
+	}
+	return texts
 }

@@ -54,6 +54,50 @@ type Condition struct {
 // Needs returns the condition for the candidates of the query.
 func (q *Query) Needs() *Condition { return &q.needs }
 
+// InsideFinder finds in one pass over the terms of an index those that meet the many needs of a long list for parts.
+type InsideFinder struct {
+	parts  []string // ascending
+	finder words.Finder
+}
+
+// Inside returns the finder for the needs of the query, or nil if they are few.
+func (q *Query) Inside() *InsideFinder { return q.inside }
+
+func newInsideFinder(needs *Condition) (f *InsideFinder, err error) {
+	f = &InsideFinder{}
+	f.addParts(needs)
+	slices.Sort(f.parts)
+	f.parts = slices.Compact(f.parts)
+	f.finder, err = words.NewFinder(f.parts)
+	return f, err
+}
+
+func (f *InsideFinder) addParts(c *Condition) {
+	const fewestBytes = 3 // a shorter part is in so many terms that an index soon gives up on it
+	if length := len(c.Need.Term); c.Need.Part == words.Inside && length >= fewestBytes && length <= maxLiteralBytes {
+		f.parts = append(f.parts, c.Need.Term)
+	}
+	for i := range c.Operands {
+		f.addParts(&c.Operands[i])
+	}
+}
+
+// Has reports whether Places looks for a part. f may be nil.
+func (f *InsideFinder) Has(part string) bool {
+	if f == nil {
+		return false
+	}
+	_, found := slices.BinarySearch(f.parts, part)
+	return found
+}
+
+// Places returns where each part begins in a list of terms.
+func (f *InsideFinder) Places(terms []byte) map[string][]int {
+	places := map[string][]int{}
+	f.finder.Each(terms, func(part, start int) { places[f.parts[part]] = append(places[f.parts[part]], start) })
+	return places
+}
+
 // AsTyped returns the query without the other spellings of its words. Unless it has NOT or NEAR, it finds no text that
 // the query does not find.
 func (q *Query) AsTyped() *words.Query { return &q.parsed }

@@ -1,6 +1,7 @@
 package compliancequery
 
 import (
+	"index/suffixarray"
 	"slices"
 	"strings"
 	"unicode"
@@ -93,14 +94,42 @@ type mentionable struct {
 	matters []bool  // for each entry; nil: none does
 
 	byMention map[string][]string // by what follows the @; made for the first text that has one
+
+	keys   *suffixarray.Index // of the keys of all entries; nil: a query has so few words that it reads these
+	starts []int              // of each entry in keys
+}
+
+// indexKeys makes include fast, for a query with many words.
+func (m *mentionable) indexKeys() {
+	var all []byte
+	for i := range m.entries {
+		m.starts = append(m.starts, len(all))
+		all = append(append(all, m.entries[i].keys...), '\n')
+	}
+	m.keys = suffixarray.New(all)
+}
+
+// having returns the entries whose keys contain a text, ascending.
+func (m *mentionable) having(key string) (found []int) {
+	if m.keys == nil {
+		for i := range m.entries {
+			if strings.Contains(m.entries[i].keys, key) {
+				found = append(found, i)
+			}
+		}
+		return found
+	}
+	for _, at := range m.keys.Lookup([]byte(key), -1) {
+		next, _ := slices.BinarySearch(m.starts, at+1)
+		found = append(found, next-1)
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
 }
 
 // include adds the entries whose keys contain a text. It returns the accounts of the first ones, up to most.
 func (m *mentionable) include(key string, most int) (accounts []string) {
-	for i := range m.entries {
-		if !strings.Contains(m.entries[i].keys, key) {
-			continue
-		}
+	for _, i := range m.having(key) {
 		if m.matters == nil {
 			m.matters = make([]bool, len(m.entries))
 		}

@@ -5,15 +5,18 @@
 //   - in any name that a mentioned person has or had (Names).
 //
 // NOT excludes a text only if it has the word in both of the first two ways. The sides of NEAR/5 are terms of a policy.
+// ReadList reads a pasted list of such queries.
 package compliancequery
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/lexicon"
 	"parley/internal/text/words"
 	"parley/log/event"
@@ -24,7 +27,10 @@ type Query struct {
 	parsed  words.Query
 	root    node
 	size    int
-	pattern *lexicon.Lexicon // if the whole search is a regular expression
+	pattern *lexicon.Lexicon // of the terms that are regular expressions; may be nil
+	sieve   *sieve           // of the operands of root; nil unless these are many alternatives
+	isList  bool
+	inside  *InsideFinder // may be nil
 	needs   Condition
 	named   mentionable
 
@@ -37,40 +43,95 @@ type node struct {
 	operands []node
 
 	typed    words.Query      // of a leaf; after NOT, its negation
-	phrase   *lexicon.Phrase  // of a leaf; nil if no policy could have it
+	term     string           // of a leaf, as a policy would have it
+	phrase   *lexicon.Phrase  // of term; nil if no policy could have it
 	skeleton []byte           // of phrase; nil: unknown
 	line     *lexicon.Lexicon // of words.Near
 }
 
 // Compile prepares the Text and Match of a search. names may be nil. The error explains a mistake to the searcher.
 func Compile(search event.Query, names *Names) (*Query, error) {
-	q, err := CompileAsWords(search, names)
-	if err != nil || search.Match == event.MatchExact || search.Match == event.MatchOr {
-		return q, err
-	}
-	if q.pattern = patternOf(search.Text); q.pattern != nil {
-		q.size, q.needs = max(q.size, 1), Condition{}
-		q.named.include("", 0) // any name may match
-	}
-	return q, nil
+	return compileSearch(search, names, true)
 }
 
 // CompileAsWords is Compile without regular expressions.
 func CompileAsWords(search event.Query, names *Names) (*Query, error) {
-	parsed, err := parse(search)
-	if err != nil {
+	return compileSearch(search, names, false)
+}
+
+func compileSearch(search event.Query, names *Names, withPatterns bool) (q *Query, err error) {
+	parsed, patterns, isList := parseList(search)
+	if !isList {
+		if parsed, err = parse(search); err != nil {
+			return nil, err
+		}
+		if search.Match != event.MatchExact && search.Match != event.MatchOr && IsPattern(search.Text) {
+			patterns = []string{search.Text}
+		}
+	}
+	if !withPatterns {
+		patterns = nil
+	}
+	if q, err = compile(search.Text, parsed, patterns, names); err != nil {
 		return nil, err
 	}
-	q := &Query{parsed: parsed, size: parsed.Size()}
+	q.isList = isList
+	return q, nil
+}
+
+// compile returns the query that finds what is parsed from a text, and what some patterns find.
+func compile(text string, parsed words.Query, patterns []string, names *Names) (q *Query, err error) {
+	if parsed.Size() == 0 && len(patterns) > 0 {
+		parsed.Op = words.Or // no text matches by its words
+	}
+	q = &Query{parsed: parsed, size: parsed.Size()}
 	if names != nil {
 		q.named.entries = names.entries
 	}
-	if q.root, err = spellingsIn(search.Text).compile(parsed, false); err != nil {
+	if q.root, err = spellingsIn(text).compile(parsed, false); err != nil {
 		return nil, err
+	}
+	if q.root.op == words.Or && len(q.root.operands) > fewAlternatives {
+		if q.sieve, err = newSieve(q.root.operands); err != nil {
+			return nil, err
+		}
+	}
+	if len(patterns) > 0 {
+		q.size = max(q.size, 1)
+		q.named.include("", 0) // any name may match
+		q.pattern, err = lexicon.Compile(patterns, lexicon.Options{})
+		return q, err
+	}
+	isLong := q.size > words.MaxQueryTerms
+	if isLong {
+		q.named.indexKeys()
 	}
 	planner := planner{named: &q.named, mentions: map[string]Condition{}}
 	q.needs = planner.of(&q.root, false)
-	return q, nil
+	if isLong {
+		q.inside, err = newInsideFinder(&q.needs)
+	}
+	return q, err
+}
+
+// parseList reads the text of a List.Query. Any other text with such a line end is one query, in which it is a blank.
+func parseList(search event.Query) (parsed words.Query, patterns []string, isList bool) {
+	if search.Match != event.MatchBoolean || !strings.Contains(search.Text, betweenTerms) {
+		return parsed, nil, false
+	}
+	parsed.Op = words.Or
+	for term := range strings.SplitSeq(search.Text, betweenTerms) {
+		one, err := words.ParseWithNear(term, words.Inside)
+		if IsPattern(term) {
+			one, patterns = words.AllOf(term, words.Inside), append(patterns, term)
+		} else if err != nil {
+			return words.Query{}, nil, false
+		}
+		if one.Size() > 0 {
+			parsed.Operands = append(parsed.Operands, one)
+		}
+	}
+	return parsed, patterns, true
 }
 
 func parse(search event.Query) (words.Query, error) {
@@ -94,24 +155,19 @@ func IntentOf(text string) (words.Intent, error) {
 	return words.IntentWithNear(text, mistake)
 }
 
-// IsPattern reports whether a whole search is a regular expression between slashes, as in a content policy.
-func IsPattern(text string) bool { return patternOf(text) != nil }
-
-// patternOf returns nil for a text such as /usr/bin/, which is found as a word, and for /v1.0/ OR /v2.0/.
-func patternOf(text string) *lexicon.Lexicon {
+// IsPattern reports whether a whole term is a regular expression between slashes, as in a content policy. That excludes
+// a text such as /usr/bin/, which is found as a word, and /v1.0/ OR /v2.0/.
+func IsPattern(text string) bool {
 	text = strings.TrimSpace(text)
 	if !strings.HasPrefix(text, "/") || !strings.ContainsAny(text, `\[({|*+?^$.`) {
-		return nil
+		return false
 	}
 	_, mistake := words.ParseWithNear(text, words.Inside)
 	if intent, _ := words.IntentWithNear(text, mistake); intent.Boolean {
-		return nil
+		return false
 	}
-	pattern, err := lexicon.Compile([]string{text}, lexicon.Options{})
-	if err != nil {
-		return nil
-	}
-	return pattern
+	_, err := lexicon.Compile([]string{text}, lexicon.Options{})
+	return err == nil
 }
 
 // spellings has the words and phrases of a search as they were typed, by their folded forms. A policy reads some
@@ -155,9 +211,9 @@ func (s spellings) compileLeaf(q words.Query, negated bool) node {
 	if negated {
 		leaf.typed = words.Query{Op: words.Not, Operands: []words.Query{q}}
 	}
-	term := s.termOf(&q)
-	if phrase, err := lexicon.CompilePhrase(term); err == nil {
-		leaf.phrase, leaf.skeleton = phrase, appendSkeleton(nil, term)
+	leaf.term = s.termOf(&q)
+	if phrase, err := lexicon.CompilePhrase(leaf.term); err == nil {
+		leaf.phrase, leaf.skeleton = phrase, appendSkeleton(nil, leaf.term)
 	}
 	return leaf
 }
@@ -187,13 +243,23 @@ func (s spellings) lineOf(q *words.Query) string {
 // Size returns the number of words and phrases. A query without any finds every text.
 func (q *Query) Size() int { return q.size }
 
-// Finds reports whether the stored texts of one message match, as match.Texts returns them.
+// IsList reports whether the query is a List.Query, whose limits are those of its terms.
+func (q *Query) IsList() bool { return q.isList }
+
+// Finds reports whether some texts that belong together match. A message needs FindsMessage.
 func (q *Query) Finds(texts ...string) bool {
-	if q.size == 0 {
-		return true
-	}
-	text := Join(texts)
-	return q.FindsFolded([]byte(words.FoldText(text)), text)
+	return q.size == 0 || q.FindsFolded(foldTexts(texts))
+}
+
+// FindsMessage reports whether a message matches.
+func (q *Query) FindsMessage(m asread.Message) bool {
+	return q.size == 0 || q.FindsFolded(foldTexts(m.Texts(asread.Written), m.Texts(asread.Shown)...))
+}
+
+// foldTexts returns the arguments of FindsFolded.
+func foldTexts(texts []string, readings ...string) (folded []byte, text string) {
+	text = Join(texts)
+	return []byte(words.FoldText(text, readings...)), text
 }
 
 // FindsFolded is Finds for a text from Join, with its form from words.FoldText. The text may be empty if Indexed has
@@ -203,10 +269,29 @@ func (q *Query) FindsFolded(folded []byte, text string) bool {
 	if q.pattern != nil && slices.ContainsFunc(subjects, func(s *subject) bool { return s.has(q.pattern) }) {
 		return true
 	}
-	if q.pattern != nil && len(q.root.operands) == 0 && q.root.op == words.And { // it has no word
-		return false
+	if q.sieve == nil {
+		return q.root.holds(subjects, false)
 	}
-	return q.root.holds(subjects, false)
+	for i := range q.alternativesFor(subjects) {
+		if q.root.operands[i].holds(subjects, false) {
+			return true
+		}
+	}
+	return false
+}
+
+// alternativesFor yields the operands of a root with OR that may hold.
+func (q *Query) alternativesFor(subjects []*subject) iter.Seq[int] {
+	if q.sieve != nil {
+		return slices.Values(q.sieve.candidates(subjects))
+	}
+	return func(yield func(int) bool) {
+		for i := range q.root.operands {
+			if !yield(i) {
+				return
+			}
+		}
+	}
 }
 
 // subjectsOf returns the stored text, and then its readings with the names that matter to the query.

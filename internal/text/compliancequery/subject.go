@@ -56,14 +56,20 @@ func (s *subject) has(terms *lexicon.Lexicon) bool {
 	return len(matches) > 0
 }
 
+// simpleForm returns the skeleton, which is empty if the text has none.
+func (s *subject) simpleForm() []byte {
+	if !s.hasSkeleton {
+		s.skeleton, s.hasSkeleton = appendSkeleton(s.skeleton[:0], s.original()), true
+	}
+	return s.skeleton
+}
+
 func (s *subject) hasPhrase(leaf *node) bool {
 	if leaf.phrase == nil {
 		return false
 	}
-	if !s.hasSkeleton {
-		s.skeleton, s.hasSkeleton = appendSkeleton(s.skeleton[:0], s.original()), true
-	}
-	return (len(s.skeleton) == 0 || bytes.Contains(s.skeleton, leaf.skeleton)) && leaf.phrase.In(s.forPolicies())
+	skeleton := s.simpleForm()
+	return (len(skeleton) == 0 || bytes.Contains(skeleton, leaf.skeleton)) && leaf.phrase.In(s.forPolicies())
 }
 
 // appendSkeleton appends the letters and digits of a simple text in ASCII, with one form for those that look alike. A

@@ -68,9 +68,7 @@ func boundaryFrom(text string, from int) int {
 	return len(text)
 }
 
-func isInWord(r rune) bool {
-	return unicode.In(r, unicode.Letter, unicode.Digit, unicode.Mark, unicode.Cf) && !words.Unspaced(r)
-}
+func isInWord(r rune) bool { return words.JoinsWord(r) || unicode.Is(unicode.Cf, r) }
 
 // sectionBreak is where the text of a file goes on with another spelling or version of the same words.
 const sectionBreak = "\n\n"

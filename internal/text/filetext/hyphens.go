@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"parley/internal/text/words"
 )
 
 // A hyphen at the end of a line may split a word ("kick-back") or belong to it ("third-party"). Nothing tells which, so
@@ -66,10 +68,9 @@ func cutLineEnd(s string) (after string, found bool) {
 
 // halves returns the word at the end of one text and the word at the start of another, and whether both exist.
 func halves(before, after string) (first, second string, ok bool) {
-	inWord := func(c rune) bool { return unicode.In(c, unicode.L, unicode.M, unicode.N) }
 	before, after = before[max(0, len(before)-maxHalf):], after[:min(len(after), maxHalf)]
-	first = before[len(strings.TrimRightFunc(before, inWord)):]
-	second = after[:len(after)-len(strings.TrimLeftFunc(after, inWord))]
+	first = before[len(strings.TrimRightFunc(before, words.IsLetter)):]
+	second = after[:len(after)-len(strings.TrimLeftFunc(after, words.IsLetter))]
 	return first, second, first != "" && second != ""
 }
 

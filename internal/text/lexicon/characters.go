@@ -52,7 +52,7 @@ func classOf(r rune) class {
 		return sign
 	case words.Unspaced(r):
 		return single
-	case unicode.IsLetter(r), unicode.IsNumber(r):
+	case words.IsLetter(r):
 		return letter
 	}
 	return blank

@@ -110,3 +110,24 @@ func CompilePhrase(term string) (*Phrase, error) {
 
 // In reports whether a text has the phrase.
 func (p *Phrase) In(t *Text) bool { return len(p.lexicon.findPhrases(nil, t)) > 0 }
+
+// Phrases are many terms for CompilePhrase, which are found in one pass.
+type Phrases struct{ lexicon Lexicon }
+
+// CompilePhrases prepares some phrases.
+func CompilePhrases(terms []string) (*Phrases, error) {
+	var p parser
+	for _, term := range terms {
+		if err := p.addPhrase(term, term, wholeLine); err != nil {
+			return nil, err
+		}
+	}
+	out := &Phrases{}
+	for n, forms := range p.phrases {
+		out.lexicon.phrases[n] = newTrie(forms)
+	}
+	return out, nil
+}
+
+// In returns the matches of the phrases in a text, in no order.
+func (p *Phrases) In(t *Text) []Match { return p.lexicon.findPhrases(nil, t) }

@@ -51,7 +51,7 @@ type Lexicon struct {
 	queries map[string][]*query // by each of their triggers
 
 	patterns      []*pattern
-	literalFinder finder
+	literalFinder words.Finder
 	literals      int // keys of literalFinder
 }
 
@@ -106,7 +106,7 @@ func Compile(lines []string, options Options) (*Lexicon, error) {
 	for n, phrases := range p.phrases {
 		l.phrases[n] = newTrie(phrases)
 	}
-	if l.literalFinder, err = newFinder(literals); err != nil {
+	if l.literalFinder, err = words.NewFinder(literals); err != nil {
 		return nil, err
 	}
 	return l, nil

@@ -159,9 +159,7 @@ func (l *Lexicon) findPatterns(found []Match, t *Text) []Match {
 	present := make([]bool, l.literals)
 	for i, s := range t.patternSubjects() {
 		clear(present)
-		for _, literal := range l.literalFinder.findAll(s.caseless) {
-			present[literal.PatternID] = true
-		}
+		l.literalFinder.Each(s.caseless, func(literal, _ int) { present[literal] = true })
 		for _, p := range l.patterns {
 			if s.digits >= p.digits && p.hasLiterals(present) && (i == 0 || !IsException(p.term)) {
 				found = p.find(found, &s)

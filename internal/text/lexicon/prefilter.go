@@ -6,8 +6,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/coregx/ahocorasick"
 )
 
 // needs says what every match of a pattern contains. Most texts lack it, and so the pattern need not run.
@@ -62,7 +60,7 @@ func either(a, b needs) needs {
 }
 
 // numberLiterals returns the different literals that some patterns need, and gives the patterns their indexes.
-func numberLiterals(patterns []*pattern) (keys [][]byte) {
+func numberLiterals(patterns []*pattern) (keys []string) {
 	ids := map[string]int{}
 	for _, p := range patterns {
 		p.literalIDs = make([][]int, len(p.literals))
@@ -70,7 +68,7 @@ func numberLiterals(patterns []*pattern) (keys [][]byte) {
 			for _, literal := range choice {
 				if _, known := ids[literal]; !known {
 					ids[literal] = len(keys)
-					keys = append(keys, []byte(literal))
+					keys = append(keys, literal)
 				}
 				p.literalIDs[i] = append(p.literalIDs[i], ids[literal])
 			}
@@ -126,22 +124,4 @@ func countDigits(text string) (n int) {
 		}
 	}
 	return n
-}
-
-// finder finds many keys in one pass. Unlike the library's automaton, it may have no key.
-type finder struct{ automaton *ahocorasick.Automaton }
-
-func newFinder(keys [][]byte) (finder, error) {
-	if len(keys) == 0 {
-		return finder{}, nil
-	}
-	automaton, err := ahocorasick.NewBuilder().AddPatterns(keys).Build()
-	return finder{automaton}, err
-}
-
-func (f finder) findAll(text []byte) []ahocorasick.Match {
-	if f.automaton == nil || len(text) == 0 {
-		return nil
-	}
-	return f.automaton.FindAllOverlapping(text)
 }

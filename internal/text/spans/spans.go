@@ -187,11 +187,16 @@ func Plain(text string) string {
 	var out strings.Builder
 	for i, s := range all {
 		shown := s.Type == Text || s.Type == Cell || s.Type == Row
-		if shown || s.Type == Link && (i == 0 || all[i-1].Text != "](") {
+		if shown || s.Type == Link && !FollowsLabel(all, i) {
 			out.WriteString(s.Text)
 		}
 	}
 	return out.String()
+}
+
+// FollowsLabel reports whether the span at an index is the address of the label before it.
+func FollowsLabel(all []Span, i int) bool {
+	return all[i].Type == Link && i > 0 && all[i-1].Type == Close && (all[i-1].Text == "](" || all[i].Text == "")
 }
 
 // Mentioned returns the users whom spans mention by name, sorted.

@@ -1,6 +1,7 @@
 package words
 
 import (
+	"bytes"
 	"iter"
 	"strings"
 )
@@ -47,18 +48,34 @@ func (q *Query) Clues() (clues []string) {
 }
 
 func (p *Pattern) clues() []string {
-	var longest []byte
+	var longest string
+	for _, literal := range p.Literals() {
+		if len(literal) > len(longest) {
+			longest = literal
+		}
+	}
+	if longest == "" {
+		return nil
+	}
+	return []string{longest[:min(len(longest), clueBytes)]}
+}
+
+// Literals returns texts that are all in a text from WithoutSeams if that has the pattern.
+func (p *Pattern) Literals() (literals []string) {
 	for _, piece := range p.pieces {
 		text := piece.text
 		if len(piece.seams) > 0 {
 			text = text[:piece.seams[0]]
 		}
-		if len(text) > len(longest) {
-			longest = text
-		}
+		literals = append(literals, string(text))
 	}
-	if len(longest) == 0 {
-		return nil
+	return literals
+}
+
+// WithoutSeams returns a text from FoldText with nothing in the place of its invisible characters.
+func WithoutSeams(folded []byte) []byte {
+	if !bytes.Contains(folded, []byte(seam)) {
+		return folded
 	}
-	return []string{string(longest[:min(len(longest), clueBytes)])}
+	return bytes.ReplaceAll(folded, []byte(seam), nil)
 }

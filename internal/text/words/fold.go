@@ -97,7 +97,7 @@ func classOf(r rune) class {
 		return letter
 	case r <= unicode.MaxASCII && r != '$':
 		return gap
-	case !unicode.In(r, unicode.L, unicode.M, unicode.N):
+	case !IsLetter(r):
 		if unicode.In(r, unicode.So, unicode.Sc) {
 			return unspaced
 		}
@@ -134,3 +134,42 @@ func Terms(folded string) iter.Seq[string] {
 
 // Unspaced reports whether a folded character is a symbol, or belongs to a script that does not separate its words.
 func Unspaced(r rune) bool { return classOf(r) == unspaced }
+
+// IsLetter reports whether words consist of a character: it is a letter, a digit or a mark, of any script.
+func IsLetter(r rune) bool { return unicode.In(r, unicode.L, unicode.M, unicode.N) }
+
+// JoinsWord reports whether a character forms one word with such characters beside it. The other letters are Unspaced.
+func JoinsWord(r rune) bool { return IsLetter(r) && classOf(r) != unspaced }
+
+// Split returns the words of a text in their order, without case, accents, punctuation and markup. They are its Terms,
+// except that each Unspaced character is a word, and so is a web address, because different ones often begin alike.
+func Split(text string) (all []string) {
+	for rest := Fold(strings.ToValidUTF8(text, " ")); rest != ""; {
+		var before, address string
+		before, address, rest = cutAddress(rest)
+		for term := range Terms(before) {
+			if first, size := utf8.DecodeRuneInString(term); Unspaced(first) {
+				term = term[:size]
+			}
+			all = append(all, term)
+		}
+		if address != "" {
+			all = append(all, address)
+		}
+	}
+	return all
+}
+
+// cutAddress cuts a folded text around its first web address, which is empty if there is none.
+func cutAddress(folded string) (before, address, after string) {
+	colon := strings.Index(folded, "://")
+	if colon < 0 {
+		return folded, "", ""
+	}
+	before = strings.TrimRightFunc(folded[:colon], func(r rune) bool { return r >= 'a' && r <= 'z' })
+	end := len(folded)
+	if n := strings.IndexFunc(folded[colon:], func(r rune) bool { return unicode.IsSpace(r) || Unspaced(r) }); n >= 0 {
+		end = colon + n
+	}
+	return before, strings.TrimFunc(folded[len(before):end], func(r rune) bool { return !IsLetter(r) }), folded[end:]
+}

@@ -28,12 +28,16 @@ func ReplaceInvisible(text, by string) string {
 }
 
 // FoldText returns the form of a text in which a Pattern or a Query is looked for. It is Fold, except that no invisible
-// character hides a word. Indexes store this form, so a change needs new versions of them.
-func FoldText(text string) string {
+// character hides a word. Further readings of the text can only make a query find it, never exclude it. Indexes store
+// this form, so a change needs new versions of them.
+func FoldText(text string, readings ...string) string {
 	isLetter := func(r rune) bool { return classOf(r) == letter }
 	folded := foldWithSeams(text, isLetter)
 	if seen := withoutInnerMarks(text); seen != text {
 		folded += "\n" + string(readingSeparator) + "\n" + foldWithSeams(seen, isLetter)
+	}
+	for _, reading := range readings {
+		folded += "\n" + string(readingSeparator) + "\n" + FoldText(reading)
 	}
 	return folded
 }
@@ -65,7 +69,7 @@ func withoutInnerMarks(text string) string {
 
 // foldTyped is FoldText for what somebody searches for. It also has seams in scripts without spaces.
 func foldTyped(text string) string {
-	return foldWithSeams(text, func(r rune) bool { return unicode.In(r, unicode.L, unicode.M, unicode.N) })
+	return foldWithSeams(text, IsLetter)
 }
 
 // FoldVisible is Fold for Contains: it keeps an invisible character wherever the text has some between visible ones.

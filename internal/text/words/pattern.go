@@ -226,11 +226,12 @@ func (p *Pattern) in(text []byte, seams bool) bool {
 	}
 }
 
-// surelyIn reports whether a text has the pattern, whatever the seams in either stand for.
+// surelyIn reports whether the first reading of a text has the pattern, whatever the seams in either stand for.
 func (p *Pattern) surelyIn(text []byte, seams bool) bool {
 	if slices.ContainsFunc(p.pieces, func(c piece) bool { return len(c.seams) > 0 }) {
 		return false
 	}
+	text, _, _ = bytes.Cut(text, []byte(string(readingSeparator)))
 	if seams {
 		const foreignLetter = "Ω" // no folded pattern has a capital, so it neither joins a word nor ends one
 		text = bytes.ReplaceAll(text, []byte(seam), []byte(foreignLetter))

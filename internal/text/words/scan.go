@@ -172,6 +172,31 @@ func EndsInBrackets(text string) bool {
 	return depth > 0
 }
 
+// Outline returns a text of the same length with an x for each byte between quotation marks, so that what is left of
+// brackets, signs and operators belongs to the query. isClosed is false if a quotation mark is opened and not closed.
+func Outline(text string) (outline string, isClosed bool) {
+	masked, at := []byte(text), 0
+	isClosed = true
+	for _, t := range scan(text) {
+		isClosed = isClosed && t.kind != openQuote
+		if t.kind != termToken {
+			continue
+		}
+		at += strings.Index(text[at:], t.text)
+		for rest := t.text; ; {
+			quote := strings.IndexFunc(rest, isQuote)
+			if quote < 0 || phraseLength(rest[quote:]) == 0 {
+				break
+			}
+			start, length := at+len(t.text)-len(rest)+quote, phraseLength(rest[quote:])
+			copy(masked[start:], `"`+strings.Repeat("x", length-2)+`"`)
+			rest = rest[quote+length:]
+		}
+		at += len(t.text)
+	}
+	return string(masked), isClosed
+}
+
 // TypedTerms returns the words and phrases of a query as they were typed, including those after NOT.
 func TypedTerms(text string) []string {
 	var terms []string

@@ -1,8 +1,9 @@
 // Package words says what the words of a text are, and when two of them are the same. The search of users and the
 // filters of administrators both use it, so that they find the same.
 //
-// FoldText, Terms, Pattern and Query are the search for messages, and Parse reads its operators. Fold, Tokenizer, Plain
-// and Of stay as they are: a filter must select the same messages on nodes of all versions.
+// IsLetter and JoinsWord say where words end, for searches, policies, excerpts and quotations. FoldText, Terms, Pattern
+// and Query are the search for messages, and Parse reads its operators. Fold, Tokenizer, Plain and Of stay as they are:
+// a filter must select the same messages on nodes of all versions.
 package words
 
 import (

@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"parley/internal/text/rtf"
 	"parley/internal/text/words"
 	"parley/log/event"
 )
@@ -109,23 +108,6 @@ func Words(text string) (out []string) {
 // FoldedWords is Words without the accents and variants of letters that the search of users ignores.
 func FoldedWords(text string) []string { return Words(words.Fold(text)) }
 
-// Texts returns all that a reader of a message can see, for Means: title, text, names of files, other links, and the words
-// of the RTF form.
-func Texts(title, text, richText string, links []event.Link) []string {
-	out, others := []string{title, text}, []string(nil)
-	for _, l := range links {
-		if l.Kind == event.LinkFile {
-			out = append(out, l.Name)
-		} else {
-			others = append(others, l.Name, l.URI)
-		}
-	}
-	if richText != "" {
-		others = append(others, rtf.Words(richText))
-	}
-	return append(out, others...)
-}
-
 // form returns the normal form in which texts are compared: composed and decomposed letters are equal.
 func (m *Query) form(text string) string {
 	if m.q.CaseSensitive {
@@ -137,8 +119,9 @@ func (m *Query) form(text string) string {
 // fold returns the form in which texts are compared without case.
 func fold(s string) string { return event.FoldName(strings.ToUpper(s)) }
 
-// Means reports whether the query selects a message, by author, time (bounds included) and texts. Words are also found
-// inside other words. Unless case matters, it also ignores punctuation and the accents of Latin letters.
+// Means reports whether the query selects a message, by author, time (bounds included) and its asread.Written texts.
+// Words are also found inside other words. Unless case matters, it also ignores punctuation and the accents of Latin
+// letters.
 func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bool {
 	switch {
 	case m.q.From != 0 && at < m.q.From, m.q.To != 0 && at > m.q.To:

@@ -3,6 +3,7 @@ package match
 import (
 	"testing"
 
+	"parley/internal/text/asread"
 	"parley/log/event"
 )
 
@@ -33,7 +34,8 @@ func TestMeans(t *testing.T) {
 		{"accents", event.Query{Text: "cafe"}, alice, 5, []string{"Café"}, true},
 		{"accents, case counts", event.Query{Text: "Cafe", CaseSensitive: true}, alice, 5, []string{"Café"}, false},
 		{"only punctuation", event.Query{Text: "?!"}, alice, 5, []string{"what"}, false},
-		{"the RTF form", event.Query{Text: "rate"}, alice, 5, Texts("", "hello", `{\rtf1 fix the r\u97?te}`, nil), true},
+		{"the RTF form", event.Query{Text: "rate"}, alice, 5,
+			asread.Message{Text: "hello", RTF: `{\rtf1 fix the r\u97?te}`}.Texts(asread.Written), true},
 		{"umlauts", event.Query{Text: "GRÜSSE"}, alice, 5, []string{"Grüsse"}, true},
 		{"final sigma", event.Query{Text: "ΟΔΟΣ"}, alice, 5, []string{"οδος"}, true},
 		{"a decomposed umlaut", event.Query{Text: "Gru\u0308sse"}, alice, 5, []string{"Gr\u00fcsse"}, true},

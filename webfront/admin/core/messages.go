@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/internal/front/filesearch"
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -79,7 +80,7 @@ func (sel *Selection) compile(ctx context.Context, d *desk.Desk) (*complianceque
 	return compiled, nil
 }
 
-// Has reports whether the texts of a message have the typed words.
+// Has reports whether some texts that are no message have the typed words.
 func (sel *Selection) Has(texts []string) bool { return sel.Typed == nil || sel.Typed.Finds(texts...) }
 
 // StoredMessage is a message of the history, or one that only the log has.
@@ -228,17 +229,21 @@ func (a *Server) Find(ctx context.Context, s *chat.State, room chat.Room, sel Se
 func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, error]) iter.Seq2[StoredMessage, error] {
 	withoutWords := Selection{Query: event.Query{From: sel.Query.From, To: sel.Query.To, Authors: sel.Query.Authors}}
 	means, scope := sel.Filter(s), withoutWords.Filter(s)
-	selects := func(m *StoredMessage, texts []string) bool {
-		return means.Means(m.By, m.At, texts...) && (sel.Has(texts) || sel.InFiles.FindsAny(m.Links)) ||
-			sel.searched != nil && scope.Means(m.By, m.At) && sel.searched.Finds(texts...)
+	selects := func(m *StoredMessage) bool {
+		var texts []string
+		if sel.Query.Text != "" {
+			texts = m.AsRead().Texts(asread.Written)
+		}
+		if means.Means(m.By, m.At, texts...) {
+			if sel.Typed == nil || sel.Typed.FindsMessage(m.AsRead()) || sel.InFiles.FindsAny(m.Links) {
+				return true
+			}
+		}
+		return sel.searched != nil && scope.Means(m.By, m.At) && sel.searched.FindsMessage(m.AsRead())
 	}
 	return func(yield func(StoredMessage, error) bool) {
 		for m, err := range candidates {
-			var texts []string
-			if sel.Query.Text != "" || sel.Typed != nil {
-				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
-			}
-			isSelected := err == nil && selects(&m, texts)
+			isSelected := err == nil && selects(&m)
 			if err = cmp.Or(err, sel.InFiles.Err()); (err != nil || isSelected) && !yield(m, err) {
 				return
 			}

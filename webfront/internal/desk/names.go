@@ -43,5 +43,5 @@ func (p earlierAccounts) Spans(text string, by event.Principal, at event.Offset)
 
 // AsRead returns the text of a message with the names of the mentioned people.
 func (d *Desk) AsRead(text string, by event.Principal, offset event.Offset, at event.Time) string {
-	return asread.Text(earlierAccounts{d.State, d.Spans}, text, by, offset, at)
+	return asread.WithNames(earlierAccounts{d.State, d.Spans}, text, by, offset, at)
 }

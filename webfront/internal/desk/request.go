@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/log/event"
 	"parley/projections/chat/match"
@@ -104,7 +105,7 @@ type recordedSearch struct {
 // searchFinds reports whether the compliance search finds a version by some words. If that is not known, it may.
 func (t *tally) searchFinds(ctx context.Context, q event.Query, v *version) bool {
 	const maxRemembered = 256
-	texts := match.Texts(v.Title, v.Text, v.RTF, v.Links)
+	texts := v.AsRead().Texts(asread.Written)
 	key := recordedSearch{q.Text, q.Match, slices.ContainsFunc(texts, compliancequery.MayMention)}
 	compiled, known := t.searches[key]
 	if !known {
@@ -118,7 +119,7 @@ func (t *tally) searchFinds(ctx context.Context, q event.Query, v *version) bool
 		compiled, _ = d.Compile(ctx, q)
 		t.searches[key] = compiled
 	}
-	return compiled == nil || compiled.Size() > 0 && compiled.Finds(texts...)
+	return compiled == nil || compiled.Size() > 0 && compiled.FindsMessage(v.AsRead())
 }
 
 // selects reports whether a query can select a version. If that is erased, any words can.
@@ -130,5 +131,5 @@ func (t *tally) selects(q event.Query, v *version) bool {
 	if slices.Contains(q.Authors, v.By) { // the address may be another person's by now
 		people = append(people, event.Tenure{Address: v.By})
 	}
-	return match.New(q).By(people).ThroughInvisible().Means(v.By, v.At, match.Texts(v.Title, v.Text, v.RTF, v.Links)...)
+	return match.New(q).By(people).ThroughInvisible().Means(v.By, v.At, v.AsRead().Texts(asread.Written)...)
 }

@@ -16,7 +16,6 @@ import (
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/match"
 	"parley/projections/history"
 	"parley/search"
 )
@@ -100,8 +99,7 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if !a.covers(room, m) {
 		return false
 	}
-	return a.words.Size() == 0 || a.words.Finds(match.Texts(m.Title, m.Text, m.RTF, m.Links)...) ||
-		a.InFiles.FindsAny(m.Links)
+	return a.words.Size() == 0 || a.words.FindsMessage(m.AsRead()) || a.InFiles.FindsAny(m.Links)
 }
 
 // order compares two messages as the hits are ordered.

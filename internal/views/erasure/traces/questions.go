@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/textkinds"
 	"parley/internal/text/words"
@@ -74,6 +75,10 @@ func typedQuestionOf(e *event.Envelope) question {
 	case *event.AdminRefused:
 		return requested(v.Request, e.Room, true)
 	case *event.HoldTermsSet:
+		if lines := strings.Split(v.Terms, "\n"); len(lines) > 1 {
+			list := compliancequery.List{Terms: lines}.Query()
+			return newQuestion(list.Text, list.Match, "")
+		}
 		how := event.MatchAll
 		if intent, _ := compliancequery.IntentOf(v.Terms); intent.Boolean { // terms with a mistake are refused
 			how = event.MatchBoolean
@@ -100,7 +105,7 @@ func requested(request string, room event.RoomID, operators bool) question {
 	query, _ := url.ParseQuery(request[at+1:]) // it returns all that it could read
 	text := strings.ToValidUTF8(strings.Join(query["filter"], " "), "")
 	how := event.MatchAll
-	if clause := query.Get("match_clause"); strings.EqualFold(clause, "or") {
+	if clause := query.Get("match_clause"); strings.EqualFold(clause, "or") || strings.Contains(text, "\n") {
 		how = event.MatchOr
 	} else if clause == "" && operators && !strings.Contains(request[:at], "/rooms/") {
 		if intent, err := words.IntentOf(text); intent.Boolean || err != nil {
@@ -193,7 +198,8 @@ func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	if m.ByAdmin && m.Text == chat.DefaultReplacement {
 		return nil
 	}
-	q.pile.add(piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At}, match.Texts(m.Title, m.Text, m.RTF, m.Links)...)
+	texts := m.AsRead().Texts(asread.Written | asread.Shown)
+	q.pile.add(piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At}, texts...)
 	if err := q.compareIfFull(ctx); err != nil {
 		return err
 	}

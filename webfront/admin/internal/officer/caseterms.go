@@ -8,11 +8,11 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/filesearch"
+	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/match"
 	"parley/webfront/admin/core"
 )
 
@@ -72,8 +72,8 @@ func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter st
 // Finds implements adminapi.CaseTerms.
 func (t *caseTerms) Finds(e *event.Envelope) bool {
 	m, _ := event.MessageOf(e)
-	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
-	isHit := t.query.Finds(texts...)
+	texts := asread.Of(&m).Texts(asread.Written | asread.Shown)
+	isHit := t.query.FindsMessage(asread.Of(&m))
 	if isHit {
 		t.noteUsed(texts...)
 	}

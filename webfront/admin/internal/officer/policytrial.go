@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/text/asread"
 	"parley/internal/text/lexicon"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -122,11 +123,11 @@ type policyTrial struct {
 // check counts a message once for each term that it contains. read is its text as its readers saw it.
 func (t *policyTrial) check(room *chat.Room, m *core.StoredMessage, read string) {
 	counted := map[string]bool{}
-	texts := chat.ScreenedTexts(m.Title, m.Text, m.RTF, m.Links)
+	message := m.AsRead()
+	message.Named = read
+	texts := message.Texts(asread.Written)
 	firstReading := len(texts)
-	if read != m.Text {
-		texts = append(texts, read)
-	}
+	texts = append(texts, message.Texts(asread.Named)...)
 	matches, excepted := lexicon.FindWithReadings(t.terms, texts, firstReading, &t.text)
 	for _, match := range matches {
 		if counted[match.Term] {

@@ -109,7 +109,7 @@ func (d Decider) screen(e *event.Draft) (found findings, err error) {
 		}
 	}
 	if posted, ok := e.Event.(*event.Posted); ok {
-		if read := asread.Text(d.State, posted.Text, e.By, d.State.Offset(), d.Env.At); read != posted.Text {
+		if read := asread.WithNames(d.State, posted.Text, e.By, d.State.Offset(), d.Env.At); read != posted.Text {
 			fields = append(fields, Field{"message", read})
 			text.Set(read)
 			for i := range checks {

@@ -1,7 +1,7 @@
 package content
 
 import (
-	"parley/internal/text/rtf"
+	"parley/internal/text/asread"
 	"parley/log/event"
 	"parley/projections/chat/internal/rules/rooms"
 )
@@ -12,18 +12,16 @@ type Field struct {
 	Text string // may be empty
 }
 
-// MessageFields returns all that the readers of a message can get to see.
-func MessageFields(title, text, richText string, links []event.Link) []Field {
-	fields := []Field{{"title", title}, {"message", text}}
-	if richText != "" {
-		fields = append(fields, Field{"rich text", rtf.Words(richText)})
-	}
-	for _, link := range links {
-		if link.Kind == event.LinkFile { // its address is a random id, unless it is a part of the text
-			fields = append(fields, Field{"file name", link.Name})
-		} else {
-			fields = append(fields, Field{"link", link.Name}, Field{"link", link.URI})
-		}
+// partNames has the Field.Name for each part of a message.
+var partNames = map[asread.Kind]string{asread.Title: "title", asread.Body: "message", asread.FileName: "file name",
+	asread.Link: "link", asread.RichText: "rich text"}
+
+func messageFields(posted *event.Posted) []Field {
+	message := asread.Message{Title: posted.Title, Text: posted.Text, RTF: posted.RTF, Links: posted.Links}
+	parts := message.Parts(asread.Written)
+	fields := make([]Field, len(parts))
+	for i, part := range parts {
+		fields[i] = Field{partNames[part.Kind], part.Text}
 	}
 	return fields
 }
@@ -32,7 +30,7 @@ func MessageFields(title, text, richText string, links []event.Link) []Field {
 func (d Decider) fieldsOf(e *event.Draft) []Field {
 	switch v := e.Event.(type) {
 	case *event.Posted:
-		return MessageFields(v.Title, v.Text, v.RTF, v.Links)
+		return messageFields(v)
 	case *event.RoomCreated:
 		return roomFields(&event.RoomInfo{}, &v.Info)
 	case *event.RoomChanged:

@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/text/compliancequery"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 )
 
-const maxHoldTerms = 4_096 // bytes
+// maxHoldTerms07 is the length in bytes of the one line of terms that release 0.7 can apply.
+const maxHoldTerms07 = 4_096
 
 // checkActiveHold refuses a hold that does not exist or is released. what follows "cannot".
 func (d Decider) checkActiveHold(what, name string) error {
@@ -25,12 +27,19 @@ func (d Decider) checkActiveHold(what, name string) error {
 }
 
 func (d Decider) SetHoldTerms(c *chatcmd.SetHoldTerms) (rules.Decision, error) {
-	err := cmp.Or(d.checkActiveHold("set the terms", c.Hold),
-		rules.CheckLine("the line of terms", c.Terms, maxHoldTerms))
-	if err != nil {
+	if err := cmp.Or(d.checkActiveHold("set the terms", c.Hold), d.checkHoldTerms(c.Terms)); err != nil {
 		return rules.Decision{}, err
 	}
 	return d.One("", &event.HoldTermsSet{Hold: c.Hold, Terms: c.Terms}, rules.Result{})
+}
+
+// checkHoldTerms refuses a list while release 0.7 may still run, which would demand all its lines in one message.
+func (d Decider) checkHoldTerms(terms string) error {
+	if !d.State.Uses(event.Format08) && (strings.Contains(terms, "\n") || len(terms) > maxHoldTerms07) {
+		return refusal.Refuse(refusal.CodeUnsupported, "a hold can have a list of terms only after `parley pool "+
+			"upgrade finish`. Until then, write one line with OR between the terms, or give the list to the export")
+	}
+	return rules.CheckLine("the list of terms", strings.ReplaceAll(terms, "\n", " "), compliancequery.MaxListBytes)
 }
 
 func (d Decider) SetHoldMarks(c *chatcmd.SetHoldMarks) (rules.Decision, error) {

@@ -1,0 +1,163 @@
+package compliancequery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/text/asread"
+	"parley/log/event"
+)
+
+func numbered(format string, count int) (terms []string) {
+	for i := range count {
+		terms = append(terms, fmt.Sprintf(format, i))
+	}
+	return terms
+}
+
+func TestPastedLists(t *testing.T) {
+	for want, texts := range map[string][]string{
+		"heron|osprey": {"heron\nosprey", "\ufeffheron\r\n\r\n  osprey \r\n", "heron\rosprey", "heron\u2028osprey",
+			"- heron\n- osprey", "-heron\n-osprey", "•\theron\n•osprey", "\uf0b7\theron\no\tosprey", "* heron\n* osprey",
+			"1. heron\n2) osprey", "1.heron\n2.osprey", "(a) heron\n(b) osprey", "1\theron\n2\tosprey",
+			"heron,\nosprey;", "heron\n---\nosprey\nheron",
+			"heron OR\nosprey", "heron\nOR osprey", "heron\nOR\nosprey", "heron, or\nosprey",
+			"heron, osprey", "heron,osprey", "heron; osprey;", "heron or osprey", "heron, or osprey", "heron\tosprey"},
+		`“big heron”|osprey`:         {"“big heron”,\nosprey", "“big heron”, osprey"},
+		`"Smith, John"|1,000 shares`: {"\"Smith, John\"\n1,000 shares"},
+		`a NEAR/2 b|/\d{3,4} (x|y)/`: {"a NEAR/2 b\n" + `/\d{3,4} (x|y)/`},
+		"(a OR b) AND c|d":           {"(a OR\nb) AND c\nd", "(a\nOR b)\nAND c\nd", "(a\nOR\nb) AND\nc\nd"},
+		"( a OR b ) NOT c":           {"(\n  a OR\n  b\n)\nNOT c"},
+		"J. Smith|2.6 release":       {"J. Smith\n2.6 release"},
+		"1. Quartal":                 {"1. Quartal\n"},
+		"heron,":                     {"heron,"},
+		"a OR b":                     {"a OR b"},
+		`"give or take"`:             {`"give or take"`},
+	} {
+		for _, text := range texts {
+			list, err := ReadList(text)
+			if got := strings.Join(list.Terms, "|"); got != want || err != nil || list.Doubt != nil {
+				t.Errorf("%q is read as %q, want %q; %v, %v", text, got, want, err, list.Doubt)
+			}
+			again, err := ReadList(strings.Join(list.Terms, "\n")) // as a legal hold stores it
+			if err != nil || !slices.Equal(again.Terms, list.Terms) {
+				t.Errorf("%q is read again as %q, %v", list.Terms, again.Terms, err)
+			}
+		}
+	}
+}
+
+func TestALineThatMayBeAListIsInDoubt(t *testing.T) {
+	for _, text := range []string{"heron, project osprey", "(heron, osprey) AND price", "a, b OR c", "a or b c"} {
+		if list, err := ReadList(text); list.Doubt == nil || err != nil || !slices.Equal(list.Terms, []string{text}) {
+			t.Errorf("%q: %+v, %v", text, list, err)
+		}
+	}
+}
+
+func TestRefusedListsNameTheLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"heron\n\nSmith, John":           `line 3, "Smith, John": a comma`,
+		"\"heron\nosprey\"":              "line 1",
+		"a\n(heron\nosprey)":             "line 2",
+		"a\n(heron OR osprey":            "line 2",
+		"heron\nNOT FOR RESALE":          "line 2",
+		"heron\nosprey\nNOT lunch":       "line 3",
+		"heron\nosprey\nAND price":       "line 3",
+		"heron\na W/5 b":                 "line 2",
+		"heron\n???":                     "line 2",
+		"heron\nM\xfcller":               "line 2",
+		"Terms:\nheron":                  "heading",
+		"1 heron\n2 osprey":              "numbered",
+		"---\n---":                       "no word",
+		"a\n" + strings.Repeat("b ", 33): "at most 32 words",
+
+		strings.Join(numbered("term%d", MaxListTerms+1), "\n"):   "line 1001",
+		strings.Join(numbered("term%d", MaxListTerms+1), " OR "): "at most 1000 terms",
+		strings.Join(numbered(`/a\d%d/`, 201), "\n"):             "200 patterns",
+		strings.Repeat("a\n", MaxListBytes):                      "80000",
+	} {
+		if _, err := ReadList(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+func compileList(t testing.TB, terms []string, names *Names) *Query {
+	t.Helper()
+	list, err := ReadList(strings.Join(terms, "\n"))
+	if err != nil || len(list.Terms) != len(terms) {
+		t.Fatalf("%d of %d terms: %v", len(list.Terms), len(terms), err)
+	}
+	q, err := Compile(list.Query(), names)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return q
+}
+
+func TestALongListFindsWhatAnyOfItsTermsFinds(t *testing.T) {
+	var names Names
+	names.Add("sip:jjones@example.com", "Judy Jones")
+	terms := []string{"ickba", "kickback", `"don't tell"`, "sell", "guarant*", `"Judy Jones is"`, "gift NOT card",
+		"cash NEAR/1 (bribe OR tip)", `/\d{3}-\d{4}/`, "Müller", "東京", "C++", "mer\u200bger", "🍎", "a b"}
+	texts := []string{"kickback", "a kick-back", "a kiсkbасk in Cyrillic", "dont tell", "seII", "gua-ranteed", "gift",
+		"@jjones is here", "gift card", "cash as tip", "cash is not a tip", "call 555-0100", "MULLER", "東京都", "c++",
+		"mer ger", "mer\u00adger", "kick\u200bback", "an 🍎", "b, a", "[don't](https://x.example) tell", "nothing", ""}
+	for _, term := range terms {
+		search := event.Query{Text: term, Match: event.MatchAll}
+		if intent, _ := IntentOf(term); intent.Boolean {
+			search.Match = event.MatchBoolean
+		}
+		alone, err := Compile(search, &names)
+		if err != nil {
+			t.Fatal(err)
+		}
+		inList := compileList(t, append(numbered(`"project x%d" AND buy`, 40), term), &names)
+		if !slices.ContainsFunc(texts, func(text string) bool { return alone.Finds(text) }) {
+			t.Errorf("%s finds no text", term)
+		}
+		for _, text := range texts {
+			if got := inList.Finds(text); got != alone.Finds(text) {
+				t.Errorf("in a list, %s finds %q: %v", term, text, got)
+			}
+		}
+	}
+}
+
+func TestATextIsComparedWithFewTermsOfALongList(t *testing.T) {
+	q := compileList(t, numbered(`"project heron%04d" AND buy`, MaxListTerms), nil)
+	for text, want := range map[string][]int{"buy the project": nil, "büy project heron0042": {42}} {
+		if got := q.sieve.candidates(q.subjectsOf(foldTexts([]string{text}))); !slices.Equal(got, want) {
+			t.Errorf("%q is compared with %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestUsage(t *testing.T) {
+	terms := append([]string{`heron OR "big egret" NOT lunch`, `/\d{4}x/`, `/\d{4}y/`, "two words"},
+		numbered("t%dx", 9)...)
+	usage, err := NewUsage(List{Terms: terms}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	usage.AddMessage(asread.Message{Text: "two herons in 2026x"})
+	usage.AddText(func() string { return strings.Join(numbered("t%dx", 8), " ") })
+	if got, want := usage.Unused(), []string{"big egret", `/\d{4}y/`, "two words", "t8x"}; !slices.Equal(got, want) {
+		t.Errorf("unused: %q, want %q", got, want)
+	}
+}
+
+func BenchmarkList(b *testing.B) {
+	message := asread.Message{Text: "Could you send me the figures of the project before the call with the buyers?"}
+	for _, count := range []int{3, MaxListTerms} {
+		q := compileList(b, numbered(`"project heron%04d" AND buy`, count), nil)
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			for b.Loop() {
+				q.FindsMessage(message)
+			}
+		})
+	}
+}
