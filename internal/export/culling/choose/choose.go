@@ -86,15 +86,25 @@ type chooser struct {
 	Result
 	log      Log
 	rooms    map[event.RoomID]*room
+	named    []namedVersion
 	withheld *withheldContent
+}
+
+// namedVersion is a version of a message in Request.Withhold.
+type namedVersion struct {
+	*event.Envelope
+	id     uint64
+	reason string
 }
 
 // Plan makes the plan of an export. It produces the hits, their threads and the messages around them, each with all
 // versions. It withholds the named messages and their quotations, even if they are hits.
 func Plan(log Log, request Request) (Result, error) {
-	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{},
-		withheld: newWithheldContent(log, request.AsRead)}
+	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{}}
 	if err := c.readWithheld(); err != nil {
+		return Result{}, err
+	}
+	if err := c.beginWithholding(map[run]bool{}); err != nil {
 		return Result{}, err
 	}
 	if err := log.Scope(c.add); err != nil {
@@ -112,17 +122,14 @@ func Plan(log Log, request Request) (Result, error) {
 			}
 			produced = append(produced, r.produced(c.Around)...)
 		}
-		withheld, err := r.withheld(id, log)
-		if err != nil {
-			return Result{}, err
-		}
-		plan.Withheld = append(plan.Withheld, withheld...)
 	}
-	slices.SortFunc(plan.Withheld, func(a, b culling.Withheld) int { return cmp.Compare(a.Offset, b.Offset) })
 	if c.Terms != "" {
 		slices.Sort(produced)
 		c.Produces = len(produced) > 0
 		plan.Around, plan.Listed = c.Around, culling.AllExcept(produced, c.Last)
+	}
+	if err := c.settleWithheld(plan); err != nil {
+		return Result{}, err
 	}
 	if c.Terms != "" || len(plan.Withheld) > 0 {
 		c.Result.Plan = plan
@@ -138,8 +145,8 @@ func (c *chooser) room(id event.RoomID) *room {
 	return c.rooms[id]
 }
 
-// readWithheld learns the words and files of the messages to withhold. It reads their whole rooms, because a message
-// of the scope can quote a version outside the scope.
+// readWithheld reads the messages to withhold. It reads their whole rooms, because a message of the scope can quote a
+// version outside the scope.
 func (c *chooser) readWithheld() error {
 	named := map[event.RoomID][]Withholding{}
 	for _, w := range c.Withhold {
@@ -159,17 +166,80 @@ func (c *chooser) readWithheld() error {
 			reasons[r.versions.first(w.ID)] = w.Reason
 		}
 		for _, version := range r.versions.members(reasons) {
-			r.reasons[version] = reasons[r.versions.first(version)]
 			e, err := c.log.Message(Ref{id, version})
-			if err == nil && e != nil {
-				err = c.withheld.add(e, fmt.Sprintf("of event %d: %s", e.Offset, r.reasons[version]))
-			}
 			if err != nil {
 				return err
+			}
+			if e != nil {
+				c.named = append(c.named, namedVersion{e, version, reasons[r.versions.first(version)]})
 			}
 		}
 	}
 	return nil
+}
+
+// beginWithholding withholds only the named messages, and learns their words and files.
+func (c *chooser) beginWithholding(common map[run]bool) error {
+	c.withheld, c.Quoting = newWithheldContent(c.log, c.AsRead, common), nil
+	for _, r := range c.rooms {
+		clear(r.reasons)
+		clear(r.quoted)
+	}
+	for _, named := range c.named {
+		c.room(named.Room).reasons[named.id] = named.reason
+		reason := fmt.Sprintf("of event %d: %s", named.Offset, named.reason)
+		err := cmp.Or(c.withheld.add(named.Envelope, reason), c.withheld.addFileTexts(named.Envelope, reason))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maxRounds bounds how often the scope is searched for quotations. A round can only withhold less than the one before.
+const maxRounds = 4
+
+// settleWithheld sets the withheld messages of a plan that is otherwise complete. Words that the plan produces anyway,
+// as the disclaimer of an earlier message, make no quotation. Words of a message that it only lists do: that may be a
+// draft of the privileged one, which nobody has reviewed.
+func (c *chooser) settleWithheld(plan *culling.Plan) error {
+	for round := 1; ; round++ {
+		plan.Withheld = nil
+		for id, r := range c.rooms {
+			withheld, err := r.withheld(id, c.log)
+			if err != nil {
+				return err
+			}
+			plan.Withheld = append(plan.Withheld, withheld...)
+		}
+		slices.SortFunc(plan.Withheld, func(a, b culling.Withheld) int { return cmp.Compare(a.Offset, b.Offset) })
+		if len(c.Quoting) == 0 || round == maxRounds {
+			return nil
+		}
+		hasNew, err := c.learnCommon(plan)
+		if !hasNew || err != nil {
+			return err
+		}
+		if err := c.beginWithholding(c.withheld.runs.common); err != nil {
+			return err
+		}
+		if err := c.log.Scope(c.withholdIfQuoting); err != nil {
+			return err
+		}
+	}
+}
+
+// learnCommon reads the produced messages, and reports whether they have further runs of withheld words.
+func (c *chooser) learnCommon(plan *culling.Plan) (hasNew bool, err error) {
+	err = c.log.Scope(func(e *event.Envelope) error {
+		if plan.Fate(e.Offset) != culling.IsProduced {
+			return nil
+		}
+		more, err := c.withheld.learnCommon(e)
+		hasNew = hasNew || more
+		return err
+	})
+	return hasNew, err
 }
 
 // add takes a message of the scope.
@@ -182,6 +252,13 @@ func (c *chooser) add(e *event.Envelope) error {
 		r.hits = append(r.hits, m.ID)
 		c.Hits++
 	}
+	return c.withholdIfQuoting(e)
+}
+
+// withholdIfQuoting takes a message of the scope that add has linked.
+func (c *chooser) withholdIfQuoting(e *event.Envelope) error {
+	m, _ := event.MessageOf(e)
+	r := c.room(e.Room)
 	if r.reasons[m.ID] != "" {
 		return nil
 	}

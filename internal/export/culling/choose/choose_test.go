@@ -12,12 +12,12 @@ import (
 
 // A post is a message of a test. Its id, offset and time are its position, from 1.
 type post struct {
-	text            string
-	room            event.RoomID // default: "a"
-	replyTo, edits  uint64
-	file, fileText  string
-	outside, erased bool
-	imported        *event.MessageImported
+	text, title, rtf string
+	room             event.RoomID // default: "a"
+	replyTo, edits   uint64
+	file, fileText   string
+	outside, erased  bool
+	imported         *event.MessageImported
 }
 
 type posts []post
@@ -33,7 +33,7 @@ func (all posts) event(i int) *event.Envelope {
 		return e
 	}
 	posted := &event.Posted{MessageID: id, Text: p.text, Replaces: event.Replaced{MessageID: p.edits}}
-	posted.ReplyTo = p.replyTo
+	posted.ReplyTo, posted.Title, posted.RTF = p.replyTo, p.title, p.rtf
 	if p.file != "" {
 		posted.Links = []event.Link{{Kind: event.LinkFile, URI: "ma-filelink:" + p.file + ".txt"}}
 	}
@@ -156,6 +156,8 @@ func TestQuotationsAreWithheld(t *testing.T) {
 	const advice = "My advice: do **not** sign the side letter before the audit committee has met."
 	const link = "https://contoso.example/sites/legal/shared/documents/2026/drafts/"
 	const japanese = "この契約には署名しないでください。よろしくお願いします"
+	const linked = "Counsel says [the draft](https://me@dms.example.com/d/7) concedes far too much"
+	const anchored = `Counsel says <a href="ma-chan://x/1">the draft</a> concedes far too much`
 	for _, c := range []struct {
 		withheld, later post
 		want            bool
@@ -193,6 +195,23 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		{post{text: advice}, post{text: `The 5" disk says "do not sign"`}, true},
 		{post{text: advice}, post{file: "b1", fileText: "From counsel:\n" + advice}, true},
 		{post{text: advice}, post{file: "b1", fileText: `The label says "do not sign"`}, false},
+		{post{text: linked}, post{text: "fyi Counsel says the draft concedes far too much"}, true},
+		{post{text: linked}, post{text: "fyi Counsel says the draft (dms.example.com) concedes far too much"}, true},
+		{post{text: linked},
+			post{text: "Counsel says the draft (https://me@dms.example.com/d/7) concedes far too"}, true},
+		{post{text: linked}, post{text: "Counsel says the draft is fine"}, false},
+		{post{text: "Counsel says the draft concedes far too much"}, post{text: linked}, true},
+		{post{text: anchored}, post{text: "fyi Counsel says the draft concedes far too much"}, true},
+		{post{text: "@jjones reads [it](https://a.example) as a `breach`"},
+			post{text: "@Judy Jones reads it (a.example) as a breach"}, true},
+		{post{text: "Run this:\n```sh\nshred the files\n```\nat once"},
+			post{text: "Run this: shred the files at once"}, true},
+		{post{text: "1. shred the files\n2. call nobody"}, post{text: "shred the files\ncall nobody"}, true},
+		{post{title: "The audit", text: "We will fail"}, post{text: "The audit\nWe will fail"}, true},
+		{post{rtf: `{\rtf1 we will \b lose\b0  this case}`}, post{text: "so we will lose this case"}, true},
+		{post{file: "a1", fileText: advice}, post{text: "do not sign the side letter before the"}, true},
+		{post{file: "a1", fileText: advice}, post{file: "b1", fileText: "So: " + advice}, true},
+		{post{file: "a1", fileText: advice}, post{text: `"do not sign the side letter"`}, false},
 		{post{file: "a1"}, post{file: "a1"}, true},
 		{post{file: "a1"}, post{file: "a2", room: "b"}, true},
 		{post{file: "a1"}, post{file: "b1"}, false},
@@ -229,6 +248,37 @@ func TestWhatAWithheldMessageQuotesIsProduced(t *testing.T) {
 	all := posts{{text: question}, {text: "> " + question + "\nNo."}}
 	if got := all.fates(all.plan(t, Request{Withhold: withhold(2)}).Plan); got != "PW" {
 		t.Errorf("%s, want PW", got)
+	}
+}
+
+func TestWordsThatAreProducedAnywayMakeNoQuotation(t *testing.T) {
+	const footer = " This message is confidential and meant only for the named recipient."
+	const other = " Sent from a phone, so please excuse the brevity and any typos."
+	const advice = "Do not sign the side letter before the committee meets today"
+	for name, c := range map[string]struct {
+		posts   posts
+		request Request
+		want    string
+	}{
+		"a disclaimer": {posts{{text: "Hello" + footer}, {text: advice + footer}, {text: "Lunch today?" + footer},
+			{text: "> meant only for"}, {text: "A committee meets today" + footer}, {text: advice}},
+			Request{}, "PWPPWW"},
+		"of a quotation": {posts{{text: "Hello" + footer}, {text: advice + footer}, {text: "Tea?" + footer + other},
+			{text: advice + other}, {text: "Coffee?" + other}}, Request{}, "PWPWP"},
+		"one own word": {posts{{text: "We can win this case if the judge allows it"},
+			{text: "We can win this case if the judge allows it? Never"},
+			{text: "We can win this case if the judge allows it? Never"}}, Request{}, "PWW"},
+		"only later":   {posts{{}, {text: advice + footer}, {text: "Lunch?" + footer}}, Request{}, "PWW"},
+		"only outside": {posts{{text: advice, outside: true}, {text: advice}, {text: advice}}, Request{}, "-WW"},
+		"only listed": {posts{{text: advice}, {text: advice}, {text: "falcon: " + advice}},
+			Request{Terms: "falcon"}, "lWW"},
+	} {
+		c.request.Withhold = withhold(2)
+		result := c.posts.plan(t, c.request)
+		got := c.posts.fates(result.Plan)
+		if got != c.want || len(result.Quoting) != strings.Count(c.want, "W")-1 {
+			t.Errorf("%s: %s, want %s; quoting: %v", name, got, c.want, result.Quoting)
+		}
 	}
 }
 

@@ -4,25 +4,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"parley/compliance/proof/contents"
-	"parley/internal/text/rtf"
+	"parley/internal/text/asread"
 	"parley/internal/text/words"
 	"parley/log/event"
 )
-
-// How many consecutive words of a withheld text make a later message a quotation. Fewer words are often the same by
-// chance, and a privilege log must not claim such messages.
-const (
-	pastedWords     = 8 // anywhere in the message
-	pastedWholeText = 5 // anywhere, if the withheld text has no more
-	quotedWords     = 4 // in a marked quotation, or all words of that quotation or of the withheld text
-	fewestQuoted    = 3 // the least in a marked quotation, unless that is the whole withheld text
-)
-
-// charactersPerWord is for scripts without spaces, such as Japanese, in which wordsOf takes each character for a word.
-const charactersPerWord = 3
 
 // What the reason of a message begins with if it is withheld because of another one, as in "of event 7: advice".
 const (
@@ -30,53 +17,19 @@ const (
 	hasWithheldFile = "Has a file of the withheld message "
 )
 
-// passage is a text of a withheld message.
-type passage struct {
-	posted event.Time
-	words  []string
-	joined string // the words, with a blank before and after each
-	scale  int    // by which the numbers of words are multiplied: 1, or charactersPerWord
-	reason string
-}
-
-func newPassage(text string, posted event.Time, reason string) *passage {
-	p := &passage{posted: posted, words: wordsOf(text), scale: 1, reason: reason}
-	p.joined = joinWords(p.words)
-	unspaced := 0
-	for _, word := range p.words {
-		if strings.ContainsFunc(word, words.Unspaced) {
-			unspaced++
-		}
-	}
-	if unspaced > len(p.words)/2 {
-		p.scale = charactersPerWord
-	}
-	return p
-}
-
-// pastedLength returns how many of its words a message must repeat unmarked. A short passage does not have so many.
-func (p *passage) pastedLength() int {
-	return min(pastedWords*p.scale, max(pastedWholeText*p.scale, len(p.words)))
-}
-
-// place is a position in a passage.
-type place struct {
-	*passage
-	word int
-}
-
 // withheldContent has the words and files of the withheld messages.
 type withheldContent struct {
 	log      Log
 	asRead   AsRead
-	passages []*passage
-	places   map[[pastedWholeText]string][]place // by the words that begin there
-	files    map[event.FileID]string             // the reasons
-	hashes   map[string]string                   // the same, by the content
+	passages []*passage              // of the messages, for marked quotations
+	runs     runIndex                // also of the files
+	files    map[event.FileID]string // the reasons
+	hashes   map[string]string       // the same, by the content
 }
 
-func newWithheldContent(log Log, asRead AsRead) *withheldContent {
-	return &withheldContent{log: log, asRead: asRead, places: map[[pastedWholeText]string][]place{},
+// newWithheldContent takes the runs of words that make no quotation.
+func newWithheldContent(log Log, asRead AsRead, common map[run]bool) *withheldContent {
+	return &withheldContent{log: log, asRead: asRead, runs: runIndex{places: map[run]place{}, common: common},
 		files: map[event.FileID]string{}, hashes: map[string]string{}}
 }
 
@@ -84,14 +37,9 @@ func newWithheldContent(log Log, asRead AsRead) *withheldContent {
 func (w *withheldContent) add(e *event.Envelope, reason string) error {
 	m, _ := event.MessageOf(e)
 	for _, text := range w.textsOf(&m, e.Offset) {
-		p := newPassage(text, m.At, reason)
-		if len(p.words) == 0 {
-			continue
-		}
-		w.passages = append(w.passages, p)
-		for i := 0; i+p.pastedLength() <= len(p.words); i++ {
-			beginning := [pastedWholeText]string(p.words[i:])
-			w.places[beginning] = append(w.places[beginning], place{p, i})
+		if p := newPassage(text, m.At, reason); len(p.words) > 0 {
+			w.passages = append(w.passages, p)
+			w.runs.add(p)
 		}
 	}
 	for _, file := range contents.Linked(e) {
@@ -107,6 +55,36 @@ func (w *withheldContent) add(e *event.Envelope, reason string) error {
 	return nil
 }
 
+// addFileTexts takes the texts of the files of a message that the exporter withholds. The files of a quotation add no
+// words, because documents share so many phrases that one would withhold the next.
+func (w *withheldContent) addFileTexts(e *event.Envelope, reason string) error {
+	m, _ := event.MessageOf(e)
+	for _, file := range contents.Linked(e) {
+		text, err := w.log.FileText(file)
+		if err != nil {
+			return err
+		}
+		w.runs.add(newPassage(text, m.At, reason))
+	}
+	return nil
+}
+
+// learnCommon takes a message that the export produces, and reports whether it has further runs of withheld words.
+func (w *withheldContent) learnCommon(e *event.Envelope) (hasNew bool, err error) {
+	m, _ := event.MessageOf(e)
+	for _, text := range w.textsOf(&m, e.Offset) {
+		hasNew = w.runs.learnCommon(text) || hasNew
+	}
+	for _, file := range contents.Linked(e) {
+		text, err := w.log.FileText(file)
+		if err != nil {
+			return false, err
+		}
+		hasNew = w.runs.learnCommon(text) || hasNew
+	}
+	return hasNew, nil
+}
+
 // reasonFor returns the reason of a withheld message that a message has something of, or "" if there is none. how is
 // quotesWithheld or hasWithheldFile.
 func (w *withheldContent) reasonFor(e *event.Envelope) (how, reason string, err error) {
@@ -115,7 +93,7 @@ func (w *withheldContent) reasonFor(e *event.Envelope) (how, reason string, err 
 	}
 	m, _ := event.MessageOf(e)
 	for _, text := range w.textsOf(&m, e.Offset) {
-		quoted := w.pastedIn(text, m.At)
+		quoted := w.runs.pastedIn(text, m.At)
 		if quoted == nil {
 			quoted = w.quotedIn(text, m.At)
 		}
@@ -138,7 +116,7 @@ func (w *withheldContent) reasonOfFileTexts(e *event.Envelope, posted event.Time
 		if err != nil {
 			return "", err
 		}
-		if pasted := w.pastedIn(text, posted); pasted != nil {
+		if pasted := w.runs.pastedIn(text, posted); pasted != nil {
 			return pasted.reason, nil
 		}
 	}
@@ -165,26 +143,13 @@ func (w *withheldContent) reasonOfFiles(e *event.Envelope, m *event.ChatMessage)
 	}
 	for _, address := range addresses {
 		for _, afterSlash := range strings.Split(address, "/")[1:] {
-			end := strings.IndexFunc(afterSlash+" ", func(r rune) bool { return r != '-' && !isInWord(r) })
+			end := strings.IndexFunc(afterSlash+" ", func(r rune) bool { return r != '-' && !words.IsLetter(r) })
 			if reason := w.files[event.FileID(strings.ToLower(afterSlash[:end]))]; reason != "" {
 				return reason, nil
 			}
 		}
 	}
 	return "", nil
-}
-
-// pastedIn returns a passage that a text repeats, with or without a mark of quotation.
-func (w *withheldContent) pastedIn(text string, posted event.Time) *passage {
-	for rest := wordsOf(text); len(rest) >= pastedWholeText; rest = rest[1:] {
-		for _, p := range w.places[[pastedWholeText]string(rest)] {
-			n := p.pastedLength()
-			if p.posted <= posted && len(rest) >= n && slices.Equal(rest[:n], p.words[p.word:p.word+n]) {
-				return p.passage
-			}
-		}
-	}
-	return nil
 }
 
 // markedQuotations match the kinds of marked quotations. One pattern for all would let a match hide another, as after a
@@ -208,7 +173,7 @@ func (w *withheldContent) quotedIn(text string, posted event.Time) *passage {
 		quotations = append(quotations, pattern.FindAllString(text, -1)...)
 	}
 	for _, quotation := range slices.Compact(quotations) {
-		quoted := wordsOf(quotation)
+		quoted := words.Split(quotation)
 		for _, p := range w.passages {
 			if p.posted <= posted && p.isQuotedBy(quoted) {
 				return p
@@ -218,56 +183,9 @@ func (w *withheldContent) quotedIn(text string, posted event.Time) *passage {
 	return nil
 }
 
-func (p *passage) isQuotedBy(line []string) bool {
-	n := min(quotedWords*p.scale, len(line), len(p.words))
-	if n == 0 || n < fewestQuoted*p.scale && len(line) != len(p.words) {
-		return false
-	}
-	for ; len(line) >= n; line = line[1:] {
-		if strings.Contains(p.joined, line[0]) && strings.Contains(p.joined, joinWords(line[:n])) {
-			return true
-		}
-	}
-	return false
-}
-
-func joinWords(all []string) string { return " " + strings.Join(all, " ") + " " }
-
 // textsOf returns the stored texts of a message and the shown ones, because people copy what their screen shows.
 func (w *withheldContent) textsOf(m *event.ChatMessage, offset event.Offset) []string {
-	texts := []string{m.Title, m.Text}
-	if read := w.asRead(m.Text, m.By, offset, m.At); read != m.Text {
-		texts = append(texts, read)
-	}
-	if m.RTF != "" {
-		texts = append(texts, rtf.Shown(m.RTF))
-	}
-	return texts
+	message := asread.Of(m)
+	message.Named = w.asRead(m.Text, m.By, offset, m.At)
+	return message.Texts(asread.Title | asread.Body | asread.Named | asread.Shown | asread.Copied)
 }
-
-// wordsOf returns the words of a text without case, accents, punctuation and formatting. A web address is one word,
-// because different ones often begin alike. So is each character of a script without spaces.
-func wordsOf(text string) (all []string) {
-	for field := range strings.FieldsSeq(words.Fold(strings.ToValidUTF8(text, " "))) {
-		if strings.Contains(field, "://") {
-			all = append(all, strings.TrimFunc(field, func(r rune) bool { return !isInWord(r) }))
-			continue
-		}
-		start := 0
-		for at, r := range field + " " {
-			if isInWord(r) && !words.Unspaced(r) {
-				continue
-			}
-			if start < at {
-				all = append(all, field[start:at])
-			}
-			if words.Unspaced(r) {
-				all = append(all, string(r))
-			}
-			start = at + len(string(r))
-		}
-	}
-	return all
-}
-
-func isInWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
