@@ -722,6 +722,9 @@ const MaxHeldRooms = rooms.MaxHeldRooms
 // messages in one answer: the highest DefaultChatHistory of Microsoft's server
 const MaxHistory = rooms.MaxHistory
 
+// rooms, categories and authors of one hold
+const MaxHoldFilter = rooms.MaxHoldFilter
+
 // active ones
 const MaxHolds = rooms.MaxHolds
 

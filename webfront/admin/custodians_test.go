@@ -86,7 +86,7 @@ func TestHoldOnGroupKeepsWhoeverWasAMember(t *testing.T) {
 	want[objects.Hold](f, 200, "PUT", "/holds/empty", `{"user_uri":["group:Nobody"]}`)
 	f.expectHeld(false, hall, "alice")
 
-	set := want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["group:Desk"]}`)
+	set := want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["group:Desk"],"with_rooms":false}`)
 	f.expectHeld(true, hall, "alice")
 	f.expectHeld(false, hall, "bob")
 
@@ -137,7 +137,7 @@ func TestHoldWithConversations(t *testing.T) {
 	hall := f.openRoom("Hall")
 	f.write(hall, "bob", "in public")
 	toAlice, toCarol := f.direct("bob", "alice", "the price"), f.direct("bob", "carol", "lunch")
-	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["group:Desk"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["group:Desk"],"with_rooms":false}`)
 	f.expectHeld(false, toAlice, "bob")
 
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"with_conversations":true}`)
@@ -230,15 +230,15 @@ func TestSearchWithGroupsAndConversations(t *testing.T) {
 	catchUp()
 	f.direct("dave", "alice", "deal later")
 	all := "deal asked; deal answered; deal in public; deal later"
-	f.same("group", f.pages("user_uri=group:Desk"), "deal answered; deal in public")
+	f.same("group", f.pages("user_uri=group:Desk&with_rooms=false"), "deal answered; deal in public")
 	f.same("conversations", f.pages("user_uri=group:Desk&with_conversations=true"), all)
 	f.same("in one room", f.pages("user_uri=alice&with_conversations=true&room=Hall"), "deal in public")
 	got := streamed[adminapi.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_conversations=true")
 	if len(got) != 4 {
 		t.Errorf("message search: %+v", got)
 	}
-	if scope := f.last().Event.(*event.AdminRead).Scope(); len(scope.Conversations) != 3 {
-		t.Errorf("the record lacks the conversations, or the room with a counted hit: %+v", scope)
+	if scope := f.last().Event.(*event.AdminRead).Scope(); len(scope.Conversations) != 2 {
+		t.Errorf("the record lacks the conversations: %+v", scope)
 	}
 
 	parked := userOrigin("alice").By.Park(f.pool.State().People().ID(userOrigin("alice").By)).Address()
@@ -256,7 +256,8 @@ func TestSearchWithGroupsAndConversations(t *testing.T) {
 	}
 	both := "/messages/page?with_rooms=true&user_uri=alice&user_uri=" + url.QueryEscape(parked)
 	f.same("both owners", f.warnings("GET", both, ""), "")
-	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?user_uri=group:Desk", "") // it is empty now
+	sinceItIsEmpty := "/messages/page?user_uri=group:Desk&start_date=" + f.pool.Now().String()
+	f.refused(400, chat.CodeInvalid, "GET", sinceItIsEmpty, "")
 	f.refused(404, chat.CodeNotFound, "GET", "/messages/page?user_uri=group:Dusk", "")
 	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?with_conversations=true", "")
 }
@@ -276,11 +277,12 @@ func TestSearchForTheCustodiansOfAHold(t *testing.T) {
 	f.remake("alice")
 	f.write(hall, "alice", "by the next alice")
 
-	f.same("the hold", f.pages("user_uri=hold:oak"), "by alice; by bob; by carol")
-	f.same("its group", f.pages("user_uri=hold:Oak/"+string(hold.Groups[0].Group)), "by alice; by bob")
-	f.same("with others", f.pages("user_uri=hold:empty&user_uri=dave"), "by dave")
+	written := func(people string) string { return f.pages("with_rooms=false&" + people) }
+	f.same("the hold", written("user_uri=hold:oak"), "by alice; by bob; by carol")
+	f.same("its group", written("user_uri=hold:Oak/"+string(hold.Groups[0].Group)), "by alice; by bob")
+	f.same("with others", written("user_uri=hold:empty&user_uri=dave"), "by dave")
 	want[any](f, 200, "DELETE", "/holds/Oak", "")
-	f.same("released", f.pages("user_uri=hold:Oak"), "by alice; by bob; by carol")
+	f.same("released", written("user_uri=hold:Oak"), "by alice; by bob; by carol")
 	for _, path := range []string{"/messages/page?user_uri=", "/rooms/Hall/messages?user_uri="} {
 		f.refused(400, chat.CodeInvalid, "GET", path+"hold:empty", "")
 		f.refused(400, chat.CodeInvalid, "GET", path+"hold:all", "")
@@ -303,7 +305,7 @@ func TestSearchFindsTextsOfRooms(t *testing.T) {
 	all := "[room name] Zebra hall; zebra one; [room topic] buy zebra; zebra two; [room description] a zebra"
 	f.same("find", f.pages("filter=zebra"), all)
 	f.same("as the manual of 0.7 asks", f.pages("filter=zebra&all_texts=true"), all)
-	f.same("by author", f.pages("filter=zebra&user_uri=bob"), "zebra one; zebra two")
+	f.same("by author", f.pages("filter=zebra&user_uri=bob&with_rooms=false"), "zebra one; zebra two")
 	f.same("find only messages", f.pages("filter=zebra&all_texts=false"), "zebra one; zebra two")
 	search := func(query string) string {
 		found := streamed[adminapi.FoundMessage](f, "/messages?filter=zebra"+query)

@@ -430,7 +430,7 @@ func TestDeskActivity(t *testing.T) {
 	hall := f.place("Hall", true)
 	since := "&since=" + url.QueryEscape((f.pool.Now() + 1).String())
 	hall.say("alice", "PIN 4711")
-	want[objects.Hold](f, 200, "PUT", "/holds/Tulip", `{"reason":"inquiry 7","user_uri":["bob"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/Tulip", `{"reason":"inquiry 7","user_uri":["bob"],"with_rooms":false}`)
 	want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove?reason=a+PIN", `{"id":1,"remove":true}`)
 	want[objects.Category](f, 200, "PATCH", "/categories/General?reason=new+rules", `{"retention_days":30}`)
 	want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter=tulip&purpose=inquiry+7", "")

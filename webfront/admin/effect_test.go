@@ -47,7 +47,8 @@ func TestApproverSeesTheEffect(t *testing.T) {
 		`{"filter":"one","replace_message":"I approve"}`)
 	hasAll(t, summary, `room "Desk": 1 message erased`, `the replacement text is "I approve"`)
 
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["alice","bob"],"reason":"Letter of 3 March"}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H",
+		`{"user_uri":["alice","bob"],"with_rooms":false,"reason":"Letter of 3 March"}`)
 	narrower, summary := p.previews(second, "PUT", "/holds/H?", `{"user_uri":["alice"],"reason":"out of scope"}`)
 	hasAll(t, summary, "bob@contoso.test: 2 messages released", `room "Desk": 2 messages released`)
 	if strings.Contains(summary, "alice") || narrower.Reason != "out of scope" {
@@ -122,7 +123,7 @@ func TestOnlyTheSameChangeReplacesARequest(t *testing.T) {
 	if first.What != other.What {
 		t.Fatalf("the words differ: %q, %q", first.What, other.What)
 	}
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["bob","carol"]}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["bob","carol"],"with_rooms":false}`)
 	p.asks("DELETE", "/holds/H?reason=first", "")
 	p.asks("PUT", "/holds/H", `{"user_uri":["bob"],"remark":"first"}`)
 	expected := []event.Offset{

@@ -47,8 +47,5 @@ func Rebuild(a *API) (done func(), err error) { return a.core.AcquireReplaySlot(
 // LeaveNoTimeForEffects lets the list of requests run out of time at once.
 func LeaveNoTimeForEffects(a *API) { a.listCounting = 0 }
 
-// SetCountWithoutHurry lets searches count what they leave out however busy the machine is.
-func SetCountWithoutHurry(a *API) { a.core.CountWithin = time.Hour }
-
 // SetQuickEvents sets how many events a search reads to find received messages without a place for a replay.
 func SetQuickEvents(a *API, events int64) { a.core.Received.QuickEvents = events }

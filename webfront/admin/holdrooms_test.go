@@ -32,13 +32,7 @@ func (f *fixture) deskWithCarol() {
 func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	f := newFixture(t)
 	f.deskWithCarol()
-	for _, path := range []string{"/holds/h?what_if=true", "/holds/h"} {
-		warning := f.do("PUT", path, `{"user_uri":["carol"]}`).Header().Get(adminapi.WarningHeader)
-		if !strings.Contains(warning, "leaves out 1 message that") || !strings.Contains(warning, "--with-rooms") {
-			t.Errorf("%s warns %q", path, warning)
-		}
-	}
-	if h := want[objects.Hold](f, 200, "PUT", "/holds/h", `{"with_rooms":true}`); !h.WithRooms || h.Unresolved {
+	if h := want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["carol"]}`); !h.WithRooms || h.Unresolved {
 		t.Errorf("%+v", h)
 	}
 	desk := want[objects.Room](f, 200, "GET", "/rooms/Desk", "")

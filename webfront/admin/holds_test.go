@@ -16,7 +16,8 @@ import (
 func TestHolds(t *testing.T) {
 	f := newFixture(t)
 	room := f.talk() // alice, bob, alice
-	h := want[objects.Hold](f, 200, "PUT", "/holds/case%201", `{"user_uri":["bob"],"rooms":["Lobby"],"reason":"why"}`)
+	h := want[objects.Hold](f, 200, "PUT", "/holds/case%201",
+		`{"user_uri":["bob"],"with_rooms":false,"rooms":["Lobby"],"reason":"why"}`)
 	if h.Hold != "case 1" || h.Reason != "why" || fmt.Sprint(h.Rooms, h.UserURI) != fmt.Sprintf("[%s] [sip:bob@contoso.test]", room) || h.Since != f.head() || h.SetBy != "admin:boss" {
 		t.Errorf("%+v", h)
 	}
@@ -110,7 +111,7 @@ func TestPurgeCategory(t *testing.T) {
 	if c := want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`); c.RetentionDays != 30 {
 		t.Errorf("%+v", c)
 	}
-	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"],"with_rooms":false}`)
 	first := want[objects.Room](f, 200, "GET", "/rooms/Lobby", "")
 	receipts = first.Revision + 3 // the first message, after two joins
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 1, event true" {
@@ -136,7 +137,7 @@ func TestPurgeCountsMessagesWithoutHistory(t *testing.T) {
 	p.pool.Advance(50 * 24 * 3600e9)
 	p.say("alice", "young")
 	want[objects.Category](p.fixture, 200, "PATCH", "/categories/Of%20Desk", `{"retention_days":30}`)
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/h", `{"user_uri":["bob"]}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/h", `{"user_uri":["bob"],"with_rooms":false}`)
 	for _, due := range []int{1, 0} {
 		got := want[objects.Purged](p.fixture, 200, "POST", "/categories/Of%20Desk/purge", `{}`)
 		if got.Messages != due || got.Held != 1 {

@@ -114,13 +114,18 @@ func TestHoldWithRoomsWarnsOfImportedHistory(t *testing.T) {
 		got := f.warnings("PUT", "/holds/"+hold, `{"user_uri":["alice"],"with_rooms":true}`)
 		return strings.Contains(got, "members at the import")
 	}
+	f.imported("hers", []string{"alice", "bob"}, "alice", "bob")
+	f.imported("not hers", []string{"bob"}, "bob")
 	before := warns("A")
-	f.imported("private", []string{"bob"}, "bob")
+	f.imported("left", []string{"bob"}, "alice", "bob")
 	if after := warns("B"); before || !after {
-		t.Errorf("it warns before the import: %t, after it: %t", before, after)
+		t.Errorf("it warns without a room that she has left: %t, with one: %t", before, after)
 	}
-	f.expectReadWarns(true, "/messages/page?user_uri=alice&with_rooms=true", "members at the import")
-	f.expectReadWarns(false, "/messages/page?user_uri=alice", "members at the import")
+	const search, warning = "/messages/page?user_uri=alice", "members at the import"
+	f.expectReadWarns(true, search, warning)
+	f.expectReadWarns(false, search+"&with_rooms=false", warning)
+	f.expectReadWarns(false, search+"&room=hers", warning)
+	f.expectReadWarns(false, search+"&start_date="+f.pool.Now().String(), warning)
 }
 
 func (f *fixture) expectReadWarns(wanted bool, path, text string) {
@@ -148,19 +153,14 @@ func TestWarningOfDirectMessagesOfEarlierImports(t *testing.T) {
 	f.expectReadWarns(false, "/holds/H", warning)
 }
 
-func TestWarningOfImportedReactions(t *testing.T) {
+func TestHoldKeepsImportedReactions(t *testing.T) {
 	f, _ := indexed(t)
 	alice, bob := userOrigin("alice").By, userOrigin("bob").By
 	message := chat.ImportedMessage{ID: 2, Author: bob, PostedAt: f.pool.Now(), Text: "sell",
 		Reactions: []event.Reaction{{Emoji: "👍", By: []event.Principal{alice, bob}}}}
 	room := f.imported("private", []string{"bob"}, "bob")
 	f.pool.Must(t, importOrigin, &chat.ImportMessages{Room: room, Messages: []chat.ImportedMessage{message}})
-	for name, hold := range map[string]string{
-		"reactor": `{"user_uri":["alice"]}`,
-		"author":  `{"user_uri":["bob"]}`,
-		"wide":    `{"user_uri":["alice"],"with_rooms":true}`,
-	} {
-		want[objects.Hold](f, 200, "PUT", "/holds/"+name, hold)
-		f.expectReadWarns(name == "reactor", "/holds/"+name, "imported reactions")
-	}
+	f.expectHeld(false, room, "bob")
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
+	f.expectHeld(true, room, "bob")
 }

@@ -79,6 +79,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 			q := url.Values{"filter": {"plan"}}
 			if r.IntN(2) == 0 {
 				q.Set("user_uri", []string{"alice", "carol"}[r.IntN(2)]+"@contoso.test")
+				q.Set("with_rooms", "false")
 			}
 			if !q.Has("user_uri") || r.IntN(2) == 0 {
 				q.Set("start_date", since.String())

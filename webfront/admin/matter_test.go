@@ -32,7 +32,7 @@ func newMatter(t *testing.T) (*fixture, event.RoomID) {
 	f.write(hall, "alice", "falcon one")
 	f.write(hall, "alice", "=falcon two")
 	f.write(hall, "bob", "falcon three")
-	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"],"with_rooms":false}`)
 	return f, hall
 }
 
@@ -121,11 +121,11 @@ func TestSearchOfAHoldFindsWhatItCovers(t *testing.T) {
 
 	text := func(hit desk.SearchHit) string { return strings.Fields(hit.Text)[1] }
 	for i, c := range []struct{ hold, query, want string }{
-		{`{"user_uri":["group:Desk"]}`, "", "one; two; late"},
+		{`{"user_uri":["group:Desk"],"with_rooms":false}`, "", "one; two; late"},
 		{`{"user_uri":["alice"],"with_conversations":true}`, "", "one; two; direct; late"},
-		{`{"user_uri":["alice"],"with_rooms":true,"rooms":["Hall"]}`, "", "one; two; three; late"},
+		{`{"user_uri":["alice"],"rooms":["Hall"]}`, "", "one; two; three; late"},
 		{`{"categories":["Deals"]}`, "", "deal"},
-		{`{"categories":["Deals"],"rooms":["Hall"],"user_uri":["bob"]}`, "", "three; deal"},
+		{`{"categories":["Deals"],"rooms":["Hall"],"user_uri":["bob"],"with_rooms":false}`, "", "three; deal"},
 		{fmt.Sprintf(`{"start_date":%q}`, middle), "&start_date=2001-01-01T00:00:00Z", "late"},
 		{fmt.Sprintf(`{"end_date":%q,"rooms":["Hall"]}`, middle), "&end_date=2200-01-01T00:00:00Z", "one; two; three"},
 		{`{"user_uri":["alice"]}`, "&start_date=" + url.QueryEscape(middle.String()), "late"},

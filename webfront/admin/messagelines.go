@@ -91,7 +91,6 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	scope := core.FilterScope(l.state, l.own.Query, "")
 	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.byOthers.Rooms()
 	scope.Details = l.search && core.WantsAllTexts(r) // it shows the names and topics that match
-	var leftOut adminapi.ReceivedLeftOut
 	d := a.core.Desk()
 	if l.search {
 		err = l.prepareSearch(r, d, &scope)
@@ -101,13 +100,9 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if err != nil {
 		return err
 	}
-	if l.search {
-		leftOut = a.core.LeftOut(r, audience, &scope, a.furtherHits(l, q.Filter))
-	}
 	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
-	core.AddWarnings(w, leftOut.Warnings("hit"))
 	if len(l.byOthers) > 0 {
 		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.byOthers.Rooms()); err != nil {
 			return err

@@ -300,7 +300,7 @@ func TestRoomWithoutHistory(t *testing.T) {
 	if len(second) != 1 || second[0].Body != "two" || !second[0].Unlogged {
 		t.Errorf("%+v", second)
 	}
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"user_uri":["bob"]}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"user_uri":["bob"],"with_rooms":false}`)
 	p.refused(409, chat.CodeConflict, "POST", "/rooms/Desk"+rm, `{"id":4}`)
 	p.takes(1, rm, `{"id":2}`)
 	p.takes(1, rm, `{"filter":"three","remove":true}`)
@@ -480,7 +480,7 @@ func TestMessageShowsAllTexts(t *testing.T) {
 			t.Errorf("%s: %+v", filter, got)
 		}
 	}
-	for query, rooms := range map[string]string{"": "[Desk Other]", "&room=Other": "[Other]", "&user_uri=alice": "[Desk]", "&end_date=2001-01-01T00:00:00Z": "[]"} {
+	for query, rooms := range map[string]string{"": "[Desk Other]", "&room=Other": "[Other]", "&user_uri=alice&with_rooms=false": "[Desk]", "&end_date=2001-01-01T00:00:00Z": "[]"} {
 		var got []string
 		for _, m := range streamed[adminapi.FoundMessage](p.fixture, "/messages?filter=rate"+query) {
 			if got = append(got, m.RoomName); m.Text != m.Body || m.Author != m.By {
@@ -507,7 +507,7 @@ func TestSearchedWordsMeanThemselves(t *testing.T) {
 	}
 	for _, c := range []struct{ path, words, more, want string }{
 		{"", "C++", "", "[1 3]"},
-		{"", "C++", "&user_uri=bob", "[]"},
+		{"", "C++", "&user_uri=bob&with_rooms=false", "[]"},
 		{"", "C++", "&case_sensitive=true", "[1]"},
 		{"", "next year", "", "[3 4]"},
 		{"", `"next year"`, "", "[3]"},

@@ -33,7 +33,7 @@ func TestResume(t *testing.T) {
 	f.talk()
 	f.pool.Advance(50 * 24 * time.Hour)
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
-	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"],"with_rooms":false}`)
 	node := chat.Origin{By: "node:n1", Node: "n1"}.AsPool()
 	f.pool.Must(t, node, &chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: "by a year"})
 	paused := f.head()

@@ -116,7 +116,7 @@ func holdCommand(state *chat.State, info event.HoldInfo) *chat.SetHold {
 			return &chat.SetHold{Hold: name, Info: info, Create: true}
 		}
 		has := &hold.Info
-		isNarrowed := len(has.Rooms)+len(has.Categories) > 0 || has.FromOffset != 0 || has.AsOf != 0
+		isNarrowed := len(has.Rooms)+len(has.Categories) > 0 || has.FromOffset != 0 || has.AsOf != 0 || !has.WithRooms
 		if !isNarrowed && has.From == info.From && has.To == info.To && slices.Equal(has.Authors, info.Authors) {
 			return &chat.SetHold{Hold: name, Info: hold.Info, Revision: hold.Revision}
 		}

@@ -18,7 +18,6 @@ import (
 // search index lacks the last deal.
 func receivingAlice(t *testing.T) (*fixture, event.RoomID) {
 	f, catchUp := indexed(t)
-	admin.SetCountWithoutHurry(f.api)
 	f.desks()
 	team := want[objects.Room](f, 201, "POST", "/rooms",
 		`{"name":"Team","category":"General","privacy":"secret","members":{"set":["bob"]}}`).ID
@@ -55,11 +54,12 @@ func foundText(m adminapi.FoundMessage) string { return m.Text }
 func TestSearchWithRooms(t *testing.T) {
 	f, team := receivingAlice(t)
 	const all = "deal asked; deal answered; deal done; deal later"
-	f.same("pages", f.pages("filter=deal&user_uri=alice&with_rooms=true"), all)
+	f.same("pages", f.pages("filter=deal&user_uri=alice"), all)
+	f.same("only what she wrote", f.pages("filter=deal&user_uri=alice&with_rooms=false"), "deal answered")
 	f.same("one room", f.pages("user_uri=alice&with_rooms=true&room=Team"),
 		"deal asked; deal answered; lunch; deal done")
 	for _, options := range []string{"", "&case_sensitive=true"} {
-		lines := streamed[adminapi.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_rooms=true"+options)
+		lines := streamed[adminapi.FoundMessage](f, "/messages?filter=deal&user_uri=alice"+options)
 		slices.SortFunc(lines, func(x, y adminapi.FoundMessage) int { return int(x.Offset) - int(y.Offset) })
 		f.same("lines"+options, joined(lines, foundText), all)
 		if scope := f.lastScope(); !slices.Contains(scope.Conversations, team) {
@@ -86,32 +86,6 @@ func TestSearchWithRoomsLeavesOutTopics(t *testing.T) {
 	}
 }
 
-func TestSearchCountsWhatItLeavesOut(t *testing.T) {
-	f, team := receivingAlice(t)
-	for query, hits := range map[string]string{
-		"filter=deal&user_uri=alice":                         "3 hits",
-		"filter=deal&user_uri=alice&with_conversations=true": "2 hits",
-		"filter=lunch&user_uri=alice&room=Team":              "1 hit",
-		"filter=deal&user_uri=alice&with_rooms=true":         "",
-		"filter=answered&user_uri=alice":                     "",
-		"filter=deal":                                        "",
-	} {
-		for _, route := range []string{"/messages/page?", "/messages?", "/messages?case_sensitive=true&"} {
-			got := f.warnings("GET", route+query, "")
-			if hits == "" && got != "" || hits != "" && !strings.HasPrefix(got, "left out: "+hits+" that these") {
-				t.Errorf("%s%s warns %q, want %q", route, query, got, hits)
-			}
-			scope := f.lastScope()
-			if hits != "" && !slices.Contains(scope.Conversations, team) {
-				t.Errorf("%s%s counts in a room that its record lacks: %+v", route, query, scope)
-			}
-		}
-	}
-	if got := f.warnings("GET", "/messages/page?user_uri=alice&room=Team", ""); !strings.Contains(got, " 3 messages ") {
-		t.Errorf("a search without words warns %q", got)
-	}
-}
-
 func TestActivityCountsDirectConversationsApartFromRooms(t *testing.T) {
 	f, _ := receivingAlice(t)
 	for query, counts := range map[string]string{
@@ -133,9 +107,6 @@ func TestSearchWithRoomsInALargePool(t *testing.T) {
 	f, _ := receivingAlice(t)
 	admin.SetQuickEvents(f.api, 3)
 	const path = "/messages/page?filter=deal&user_uri=alice&oldest_first=true&result_size=2"
-	if got := f.warnings("GET", path, ""); !strings.Contains(got, "which were not counted") {
-		t.Errorf("a plain search warns %q", got)
-	}
 	first := want[[]desk.SearchHit](f, 200, "GET", path+"&with_rooms=true", "")
 	for range 2 { // all places for replays
 		done, err := admin.Rebuild(f.api)

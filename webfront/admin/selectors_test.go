@@ -189,7 +189,7 @@ func TestRemovalOfSeveralIDsIsOneChange(t *testing.T) {
 	f := newFixture(t)
 	f.chatter()
 	const remove = "/rooms/Lobby/messages/remove"
-	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"]}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["bob"],"with_rooms":false}`)
 	if w := f.do("POST", remove, `{"remove":true,"ids":[1,2]}`); w.Code < 400 {
 		t.Errorf("a held message is removed: %s", w.Body)
 	}

@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/upgrade"
@@ -50,7 +51,36 @@ func (a *API) finishUpgrade(w http.ResponseWriter, r *http.Request) error {
 	for _, m := range a.Pool.Members() {
 		c.Members = append(c.Members, m.ID)
 	}
-	return a.core.Submit(w, r, o, c, func(chat.Outcome) error { return a.getUpgrade(w, r) })
+	return a.core.Submit(w, r, o, c, func(chat.Outcome) error {
+		if err := a.core.CompleteHolds(r.Context()); err != nil {
+			a.Logger.Warn("legal holds could not be completed with the upgrade; the leader does it later",
+				core.KeyErr, chat.AsRefusal(err).Code) // the text can name a hold
+		}
+		return a.getUpgrade(w, r)
+	})
+}
+
+// holdsToWiden returns the legal holds that get a wider reach, or former members, when the upgrade is finished.
+func (a *API) holdsToWiden(ctx context.Context, s *chat.State) ([]string, error) {
+	names := []string{}
+	for _, widening := range s.HoldWidenings() {
+		names = append(names, widening.Hold)
+	}
+	groups := a.core.Recipients().Memberships(ctx, s)
+	for hold := range s.Holds().All() {
+		if hold.Released {
+			continue
+		}
+		missing, err := groups.MissingIn(&hold)
+		if err != nil {
+			return nil, err
+		}
+		if len(missing) > 0 {
+			names = append(names, hold.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
 }
 
 func usesNewestFormat(s *chat.State) bool { return s.Format() == chat.NewestFormat() }
@@ -59,9 +89,16 @@ func usesNewestFormat(s *chat.State) bool { return s.Format() == chat.NewestForm
 func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []adminapi.NodeStatus) (adminapi.Upgrade, error) {
 	s := a.Pool.State()
 	u := adminapi.Upgrade{Format: s.Format(), NewestFormat: chat.NewestFormat(), Finished: usesNewestFormat(s),
-		OldestRelease: chat.NewestFormat(), Obstacles: []string{}, Widened: []upgrade.Account{}}
+		OldestRelease: chat.NewestFormat(), Obstacles: []string{}, Widened: []upgrade.Account{},
+		HoldsToWiden: []string{}}
 	if !u.Finished {
 		u.Obstacles = adminapi.UpgradeObstacles(nodes)
+	}
+	if !u.Finished && c.May(roles.HoldRead) == nil {
+		var err error
+		if u.HoldsToWiden, err = a.holdsToWiden(ctx, s); err != nil {
+			return u, err
+		}
 	}
 	if l, ok := a.Log.(upgrade.Log); ok { // otherwise no way back is promised
 		var err error

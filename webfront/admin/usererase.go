@@ -70,6 +70,9 @@ func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _
 func (a *API) approveErasure(w http.ResponseWriter, r *http.Request, o chat.Origin, approval *chat.Approve,
 	order *event.ErasureOrdered,
 ) error {
+	if err := a.core.ResolveHolds(r.Context()); err != nil {
+		return err
+	}
 	erasure, _, err := a.previewErasure(r.Context(), a.Pool.State(), order)
 	if err != nil {
 		return err

@@ -383,7 +383,7 @@ func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
 
 	body := fmt.Sprintf(`{"id":%d,"remove":true}`, id)
 	preview := want[adminapi.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", body)
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/reporter", `{"user_uri":["bob"]}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/reporter", `{"user_uri":["bob"],"with_rooms":false}`)
 	if warnings := p.takes(1, rm, body); warnings != "" || len(preview.Events) != 1 {
 		t.Errorf("the removal reveals the report: %q, %v", warnings, preview.Events)
 	}
@@ -473,7 +473,7 @@ func TestUserEraseTakesAnEditMadeMeanwhile(t *testing.T) {
 func TestUserEraseHidesHeldMessagesWhateverHappensMeanwhile(t *testing.T) {
 	p := newPlace(t, true)
 	id, ofBob := p.say("alice", "first"), p.say("bob", "goes")
-	want[objects.Hold](p.fixture, 200, "PUT", "/holds/matter", `{"user_uri":["alice"]}`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/matter", `{"user_uri":["alice"],"with_rooms":false}`)
 	p.orderErasure()
 	job := p.interruptedJob(false, func() {
 		p.correct(id, "second")

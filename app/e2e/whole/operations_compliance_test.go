@@ -94,9 +94,11 @@ func setOrReleaseHold(w *world) {
 	case "room":
 		fields, selection = fmt.Sprintf(`"rooms":[%q]`, r.id), "room="+r.id
 	case "author":
-		fields, selection = fmt.Sprintf(`"user_uri":[%q]`, p.name), "user="+p.name
+		fields = fmt.Sprintf(`"user_uri":[%q],"with_rooms":false`, p.name)
+		selection = "with_rooms=false&user=" + p.name
 	case "recipient":
-		fields, selection = fmt.Sprintf(`"user_uri":[%q],"with_rooms":true`, p.name), "with_rooms=true&user="+p.name
+		fields = fmt.Sprintf(`"user_uri":[%q]%s`, p.name, w.ifPrevious(`,"with_rooms":true`))
+		selection = w.ifPrevious("with_rooms=true&") + "user=" + p.name
 	}
 	if w.sendWithPreview(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
 		if kind != "room" {
@@ -105,7 +107,33 @@ func setOrReleaseHold(w *world) {
 		w.pool.AwaitErasure() // of what was removed before
 		covered := w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
 		w.holds[name] = slices.DeleteFunc(covered, func(text *word) bool { return text.message == nil }) // blocked
+		if kind == "recipient" {
+			w.holds[name] = append(w.holds[name], w.storedAndShownTo(p)...)
+		}
 	}
+}
+
+// groupHoldPrefix begins the names of the holds on groups.
+const groupHoldPrefix = "desk"
+
+// holdFormerMember sets a default hold on a group whose only member has left it.
+func holdFormerMember(w *world) {
+	name, p := fmt.Sprint(groupHoldPrefix, w.step.number), pick(w.dice, w.present()...)
+	if w.ifPrevious("it knows no former members") != "" ||
+		!w.sendWithPreview(`POST /groups {"name":%q,"members":{"add":[%q]}}`, name, p.name).OK() ||
+		!w.sendWithPreview(`PATCH /groups/%s {"members":{"remove":[%q]}}`, name, p.name).OK() {
+		return
+	}
+	if w.sendWithPreview(`PUT /holds/%s {"user_uri":["group:%s"]}`, name, name).OK() {
+		w.pool.AwaitErasure() // of what was removed before
+		w.holds[name] = w.storedAndShownTo(p)
+	}
+}
+
+// storedAndShownTo returns the messages that must survive every removal under a default hold on a person.
+func (w *world) storedAndShownTo(p *person) []*word {
+	stored := w.storedMessages()
+	return slices.DeleteFunc(p.shownWords().sorted(), func(text *word) bool { return !stored[text] })
 }
 
 func setContentPolicy(w *world) {

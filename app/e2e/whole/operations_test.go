@@ -112,6 +112,7 @@ func init() {
 		{"barrier", 5, administered, quick, changeBarrier},
 		{"crossing", 2, administered, quick, crossBarrier},
 		{"hold", 5, administered, quick, setOrReleaseHold},
+		{"group-hold", 1, administered, quick, holdFormerMember},
 		{"hold-terms", 2, administered, quick, setHoldTerms},
 		{"hold-mark", 3, administered, quick, withMessage(markInHold)},
 		{"content-policy", 2, administered, quick, setContentPolicy},

@@ -88,6 +88,9 @@ func compareListedHoldsWithCustodians(w *world, complain complaint) {
 			complain("a person's list of holds lacks one", "%s keeps %v for %s", hold, covered, custodian)
 		}
 		for _, other := range listed {
+			if strings.HasPrefix(other.Hold, groupHoldPrefix) {
+				continue
+			}
 			if named := w.custodians[other.Hold]; named == nil || named.id != custodian.id {
 				complain("a person's list of holds has another's", "%s is listed for %s", other.Hold, custodian)
 			}

@@ -175,9 +175,17 @@ var plantedBugs = append([]plantedBug{
 		}},
 	{"legal holds", "a held message is erased", "post#4 hold#5 hold#6 hold#7 remove-message#8", planted.Bug{
 		Name: "a hold covers only later messages", File: "webfront/admin/internal/officer/holds.go",
-		Is: "next := s.HoldAfter(name, cmd.Info)",
+		Is: "next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)",
 		Becomes: `if BUG { cmd.Info.FromOffset = s.Offset() }
-			next := s.HoldAfter(name, cmd.Info)`,
+			next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)`,
+	}},
+	{"legal holds", "a held message is erased", "post#4 group-hold#5 remove-message#8", planted.Bug{
+		Name: "a hold lacks the former members of its group", File: "webfront/admin/internal/officer/holds.go",
+		Is: "c.FormerMembers = former", Becomes: "if !BUG { c.FormerMembers = former }",
+	}},
+	{"legal holds", "a held message is erased", "post#4 group-hold#5 remove-message#8", planted.Bug{
+		Name: "a default hold keeps only what its custodians wrote", File: "internal/admin/objects/reach.go",
+		Is: "reach.WithRooms = namesPeople", Becomes: "reach.WithRooms = namesPeople && !BUG",
 	}},
 	{"lists of holds", "a person's list of holds lacks one", "import-messages#1 hold#9", planted.Bug{
 		Name: "a person's list of holds needs an account", File: "webfront/admin/internal/officer/holds.go",

@@ -38,7 +38,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
 	cmd.Flags().StringArrayVar(&groups, "group", nil,
-		"the present members of this `GROUP`, as if --user named each one; can be repeated")
+		"the members of this `GROUP` in the period, as if --user named each one; can be repeated")
 	cmd.Flags().BoolVar(&withConversations, "with-conversations", false,
 		"for the people named, also what others wrote to them in direct conversations")
 	cmd.Flags().BoolVar(&withRooms, "with-rooms", false,

@@ -81,6 +81,9 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	}
 	if !u.Finished && len(u.Obstacles) == 0 { // otherwise nothing will change
 		question := fmt.Sprintf("Finish the upgrade to %s? No node can go back afterwards.", u.NewestFormat)
+		if len(u.HoldsToWiden) > 0 {
+			question += " This also " + u.Widening() + "."
+		}
 		if err := a.Confirm(f, question); err != nil {
 			return err
 		}
@@ -105,6 +108,9 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	default:
 		a.Say("what if: the pool would write format %s instead of %s, and no node could go back to an earlier release",
 			u.NewestFormat, u.Format)
+		if len(u.HoldsToWiden) > 0 {
+			a.Say("what if: it also %s", u.Widening())
+		}
 	}
 	return nil
 }

@@ -8,13 +8,13 @@ import (
 	"parley/internal/past/recipients"
 )
 
-// completeHolds returns a job's function that adds to legal holds the direct conversations that only the log knows of.
+// completeHolds returns a job's function that adds to legal holds what only the log knows of.
 func (n *Node) completeHolds() jobs.Func {
 	completer := &recipients.HoldCompleter{Finder: recipients.Finder{Log: n.log, Index: n.views.Postings.Rows}}
-	return func(ctx context.Context) error { return n.addMissingConversations(ctx, completer) }
+	return func(ctx context.Context) error { return n.addWhatHoldsMiss(ctx, completer) }
 }
 
-func (n *Node) addMissingConversations(ctx context.Context, completer *recipients.HoldCompleter) error {
+func (n *Node) addWhatHoldsMiss(ctx context.Context, completer *recipients.HoldCompleter) error {
 	if n.views.HasCopies() { // what looks complete now is looked up again after the check
 		completer = &recipients.HoldCompleter{Finder: completer.Finder}
 	}

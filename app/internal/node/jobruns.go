@@ -16,7 +16,6 @@ import (
 	"parley/log/event"
 	"parley/log/scrub"
 	"parley/projections/chat"
-	"parley/projections/chat/holds"
 )
 
 // These functions connect the rows of jobs.go with the parts that do the work.
@@ -55,17 +54,19 @@ func (n *Node) retentionJob() jobs.Job {
 		ResolveHolds: n.resolveHolds, Unlogged: n.views.Finder.VisitUnlogged, Reviewed: n.views.ReviewedUpTo})
 }
 
-// resolveHolds records what the custodians of holds with rooms received: for new custodians at once, and otherwise once
-// a day, because messages expire at midnight.
+// resolveHolds records what the custodians of holds with rooms received, where that may let the pool delete something.
 func (n *Node) resolveHolds(ctx context.Context, now event.Time) error {
 	s := n.views.State()
-	due := func(r holds.Resolution) bool { return r.At/holds.Day != now/holds.Day || !s.Holds().IsResolved(r.Hold) }
 	submit := func(c *chatcmd.ResolveHold) (event.Offset, error) {
 		out, err := n.agent.Submit(ctx, c)
 		return out.Offset, err
 	}
 	finder := recipients.Finder{Log: n.log, Index: n.views.Postings.Rows, Base: n.views.Snapshots.GentlyBefore}
-	return finder.ResolveHolds(ctx, s, recipients.HoldsWithRooms(s, due), s.Offset(), submit)
+	due, err := finder.HoldsToResolve(ctx, s, now)
+	if err != nil {
+		return err
+	}
+	return finder.ResolveHolds(ctx, s, due, s.Offset(), submit)
 }
 
 // scrubLog returns a job's function that searches the log for damage. Damage ends the node.

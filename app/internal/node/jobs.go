@@ -126,7 +126,7 @@ func (n *Node) complianceJobs() []jobs.Job {
 		{Name: "person-erasure", Does: "erases the texts that the erasure of a person had to leave",
 			Every: every, Retry: min(every, time.Minute), HangsAfter: jobs.Never,
 			LeaderOnly: true, Deletes: true, Confidential: true, Run: n.erasureExecutor().Continue},
-		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
+		{Name: "hold-conversations", Does: "adds earlier direct conversations and group members to legal holds",
 			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
 			LeaderOnly: true, Confidential: true, Run: n.completeHolds()},
 		{Name: "forwards", Does: "records the forwards among imported messages and those of earlier releases",

@@ -3,6 +3,7 @@ package adminapi
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/internal/admin/upgrade"
@@ -20,6 +21,8 @@ type Upgrade struct {
 
 	WidenedCount int               `json:"widened_count" doc:"number of accounts whose access the upgrade has widened"`
 	Widened      []upgrade.Account `json:"widened" doc:"these accounts; empty without the right admin.read"`
+
+	HoldsToWiden []string `json:"holds_to_widen" doc:"legal holds that finishing widens; needs the right hold.read"`
 }
 
 // UpgradeObstacles describes each node whose status prevents finishing the upgrade to this version.
@@ -57,6 +60,9 @@ func AwaitsUpgrade(nodes []NodeStatus) string {
 // Findings returns what `parley doctor` and the console say about the upgrade.
 func (u Upgrade) Findings() []Finding {
 	found := []Finding{{Check: "upgrade", OK: u.Finished, Text: u.Summary()}}
+	if len(u.HoldsToWiden) > 0 {
+		found = append(found, Finding{Check: "upgrade", Text: "finishing the upgrade " + u.Widening()})
+	}
 	for _, account := range u.Widened {
 		found = append(found, Finding{Check: "access", Text: account.Advice()})
 	}
@@ -66,6 +72,16 @@ func (u Upgrade) Findings() []Finding {
 			"`parley pool upgrade status`", u.WidenedCount)})
 	}
 	return found
+}
+
+// Widening says what finishing the upgrade does to HoldsToWiden, as a sentence without its subject.
+func (u Upgrade) Widening() string {
+	var quoted []string
+	for _, name := range u.HoldsToWiden {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	return "widens these legal holds to what their custodians received, or to the former members of their groups: " +
+		strings.Join(quoted, ", ")
 }
 
 // Summary says how far the upgrade is, and what to do next.

@@ -38,7 +38,7 @@ type Hold struct {
 	Unresolved        bool `json:"unresolved,omitempty" doc:"with rooms: it keeps everybody's messages for now"`
 
 	Groups  []HeldGroup       `json:"groups,omitempty" doc:"the groups in user_uri"`
-	Members []event.Principal `json:"members,omitempty" doc:"who was in these groups in the period, or since it names them"`
+	Members []event.Principal `json:"members,omitempty" doc:"members of these groups, in the period or since"`
 	Notes   []string          `json:"notes,omitempty" doc:"for people: what is not held, although one may expect it"`
 }
 
@@ -61,7 +61,7 @@ type HoldChange struct {
 	Create     bool          `json:"create,omitempty" doc:"make a new hold: fail if it exists"`
 	Revision   *event.Offset `json:"revision,omitempty" doc:"fail if the hold has changed since this revision"`
 
-	WithConversations *bool `json:"with_conversations,omitempty" doc:"without with_rooms: what others wrote to them directly"`
+	WithConversations *bool `json:"with_conversations,omitempty" doc:"also what others wrote to them directly"`
 	WithRooms         *bool `json:"with_rooms,omitempty" default:"true" doc:"also all that they received or read"`
 
 	Remark string `json:"remark,omitempty" doc:"why the hold changes; the audit log records it, and the reason stays"`

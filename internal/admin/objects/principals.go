@@ -207,6 +207,18 @@ func Author(s *chat.State, name string) (event.Principal, error) {
 	if _, known := s.User(p); known || strings.ContainsAny(name, "@:") {
 		return p, err
 	}
+	found := peopleCalled(s, name)
+	switch len(found) {
+	case 0:
+		return p, err
+	case 1:
+		return found[0], nil
+	}
+	return "", chat.Refuse(chat.CodeInvalid, "%q can mean %q: use the address", name, found)
+}
+
+// peopleCalled returns the accounts with a display name, or else the removed ones.
+func peopleCalled(s *chat.State, name string) []event.Principal {
 	var found []event.Principal
 	for u := range s.Users() {
 		if want := plainName(name); want != "" && plainName(u.Info.DisplayName) == want {
@@ -220,13 +232,7 @@ func Author(s *chat.State, name string) (event.Principal, error) {
 			}
 		}
 	}
-	switch len(found) {
-	case 0:
-		return p, err
-	case 1:
-		return found[0], nil
-	}
-	return "", chat.Refuse(chat.CodeInvalid, "%q can mean %q: use the address", name, found)
+	return found
 }
 
 func plainName(name string) string { return strings.Join(strings.Fields(event.FoldName(name)), " ") }

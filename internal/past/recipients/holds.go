@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -22,6 +24,32 @@ func HoldsWithRooms(s *chat.State, wanted func(holds.Resolution) bool) []string 
 		}
 	}
 	return names
+}
+
+// makingDue are the kinds of events by which texts can become due for deletion before the next midnight.
+var makingDue = []event.Kind{
+	event.KindMessageImported, event.KindCategoryChanged, event.KindHoldSet, event.KindHoldReleased,
+	event.KindErasureOrdered, event.KindProfileCleared,
+}
+
+// HoldsToResolve returns the holds with rooms that may keep something only because they are not resolved up to now,
+// although it is due for deletion. That is so for new custodians, after midnight, when messages expire, after the move
+// of a room, and after an event of makingDue. Otherwise a resolution would only fill the audit log.
+func (f Finder) HoldsToResolve(ctx context.Context, s *chat.State, now event.Time) ([]string, error) {
+	lastMove := sync.OnceValue(s.Holds().LastMove)
+	var failed error
+	names := HoldsWithRooms(s, func(r holds.Resolution) bool {
+		if r.At/holds.Day != now/holds.Day || !s.Holds().IsResolved(r.Hold) || lastMove() > r.UpTo {
+			return true
+		}
+		later := f.Index.Find(r.UpTo+1, s.Offset(), auditindex.All{auditindex.Kinds(makingDue...)})
+		found, err := f.firstMatch(ctx, later, func(e *event.Envelope) bool {
+			return slices.Contains(makingDue, e.Kind())
+		})
+		failed = cmp.Or(failed, err)
+		return found != 0
+	})
+	return names, failed
 }
 
 // Submit gives a command to the pool, and returns the offset of its event.

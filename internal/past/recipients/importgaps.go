@@ -1,6 +1,7 @@
 package recipients
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -55,24 +56,31 @@ func (u *unrecordedParties) readOn(ctx context.Context, f Finder, last event.Off
 	return err
 }
 
-// HasImportedReactions reports whether an imported message of somebody else has a reaction of one of some people.
-// It looks in some rooms (none: all).
-func (f Finder) HasImportedReactions(ctx context.Context, s *chat.State, people event.Tenures,
-	rooms []event.RoomID, skip func(event.RoomID) bool,
+// WroteAsFormerMember reports whether one of some people has an imported message in one of some rooms, and is not in
+// the audience of that room's imports. Such a person had probably left the room before the import. Imports before since
+// do not count.
+func (f Finder) WroteAsFormerMember(ctx context.Context, s *chat.State, people event.Tenures, rooms []event.RoomID,
+	since event.Time,
 ) (bool, error) {
-	had := ownedBy(people)
-	messages := f.Index.Find(1, s.Offset(),
-		auditindex.All{auditindex.Reactors(people.Addresses()...), auditindex.Rooms(rooms...)})
-	found, err := f.firstMatch(ctx, messages, func(e *event.Envelope) bool {
-		m, ok := e.Event.(*event.MessageImported)
-		if !ok || had(m.Author, m.PostedAt) || len(rooms) > 0 && !slices.Contains(rooms, e.Room) || skip(e.Room) {
-			return false
+	for _, tenure := range people {
+		account, _ := s.Author(tenure.Address, cmp.Or(tenure.To, s.At()+1))
+		isMember := func(room event.RoomID) bool { return s.InImportAudience(room, account) }
+		left := slices.DeleteFunc(slices.Clone(rooms), isMember)
+		if len(left) == 0 {
+			continue
 		}
-		isTheirs := func(by event.Principal) bool { return had(by, m.PostedAt) }
-		hasTheirs := func(r event.Reaction) bool { return slices.ContainsFunc(r.By, isTheirs) }
-		return slices.ContainsFunc(m.Reactions, hasTheirs)
-	})
-	return found != 0, err
+		messages := f.Index.Find(1, s.Offset(), auditindex.All{
+			auditindex.People(tenure.Address), auditindex.Kinds(event.KindMessageImported), auditindex.Rooms(left...)})
+		found, err := f.firstMatch(ctx, messages, func(e *event.Envelope) bool {
+			m, ok := e.Event.(*event.MessageImported)
+			isTheirs := ok && event.Tenures{tenure}.Has(m.Author, m.PostedAt)
+			return isTheirs && e.At >= since && slices.Contains(left, e.Room)
+		})
+		if err != nil || found != 0 {
+			return found != 0, err
+		}
+	}
+	return false, nil
 }
 
 var errMatched = errors.New("an event matches")

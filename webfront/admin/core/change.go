@@ -164,7 +164,11 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		if err != nil {
 			return err
 		}
-		all.Events = append(all.Events, d.Events...)
+		if req.Roles.May(roles.HoldRead) {
+			all.Events = append(all.Events, d.Events...)
+		} else { // the end of an upgrade changes legal holds
+			all.Events = append(all.Events, slices.DeleteFunc(d.Events, setsHold)...)
+		}
 		all.Losses = append(all.Losses, d.Losses...)
 		out.LowersCoverage = append(out.LowersCoverage, d.Result.Lowered...)
 		a.warnOfPeriod(w, s, req.Command)
@@ -192,6 +196,8 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 	}
 	return answer.JSON(w, http.StatusOK, out)
 }
+
+func setsHold(e event.Draft) bool { return e.Event.Kind() == event.KindHoldSet }
 
 // Confirmed waits until all other running nodes have applied the event at an offset, so that for example a right is
 // gone everywhere when the caller gets the answer. After a.ConfirmWithin it no longer waits, and returns the names of

@@ -19,58 +19,47 @@ type ByPerson struct {
 }
 
 const (
-	warnOfFormerMembers = "imported messages count as received by the members at the import; " +
-		"if these people left a room before the import, select that room separately, without naming people"
+	warnOfFormerMembers = "imported messages count as received by the members at the import, and these people wrote " +
+		"in an imported room of which they are no members; select that room separately, without naming people"
 	warnOfFormerParties = "direct messages that were imported before format 0.5 are left out for a person who got no " +
 		"role in them, such as a deactivated user, and never wrote there; look for the person in the names of the " +
 		"rooms that begin with \"Direct: \", and select those rooms separately, without naming people"
-	warnOfReactions = "left out: the imported reactions of these people to the messages of others, which are part of " +
-		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
 
 func (q ByPerson) includesRoom(id event.RoomID) bool {
 	return len(q.Rooms) == 0 || slices.Contains(q.Rooms, id)
 }
 
-// findImports reports whether a selected room has imported messages, and whether one of these is no conversation.
-func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) {
+// importedRooms returns the selected rooms with imported messages that are no direct conversations. hasImports also
+// counts those.
+func (q ByPerson) importedRooms(s *chat.State) (rooms []event.RoomID, hasImports bool) {
 	for room := range s.Rooms() {
-		if room.LastImported != 0 && q.includesRoom(room.ID) {
-			hasImports = true
-			hasImportedRoom = hasImportedRoom || !s.Holds().IsConversation(room.ID)
+		if room.LastImported == 0 || !q.includesRoom(room.ID) {
+			continue
+		}
+		hasImports = true
+		if !s.Holds().IsConversation(room.ID) {
+			rooms = append(rooms, room.ID)
 		}
 	}
-	return hasImports, hasImportedRoom
+	return rooms, hasImports
 }
 
-// ImportedMessageWarnings says which imported messages a selection may miss.
-func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
-	if !q.WithConversations && !q.WithRooms {
+// ImportWarnings says which imported messages a selection may miss.
+func (a *Server) ImportWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
+	if !q.HasConversations() {
 		return nil
 	}
-	hasImports, hasImportedRoom := q.findImports(s)
+	rooms, hasImports := q.importedRooms(s)
 	if !hasImports {
 		return nil
 	}
-	if q.WithRooms && hasImportedRoom {
-		warnings = append(warnings, warnOfFormerMembers)
+	if q.WithRooms {
+		found, err := a.Recipients().WroteAsFormerMember(ctx, s, q.People, rooms, q.Since)
+		warnings = warnIf(warnOfFormerMembers, found, err)
 	}
 	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)
 	return append(warnings, warnIf(warnOfFormerParties, found, err)...)
-}
-
-// ImportWarnings is ImportedMessageWarnings for a hold or an export, which also cover reactions.
-func (a *Server) ImportWarnings(ctx context.Context, s *chat.State, q ByPerson) []string {
-	warnings := a.ImportedMessageWarnings(ctx, s, q)
-	if len(q.People) == 0 || q.WithRooms {
-		return warnings
-	}
-	if hasImports, _ := q.findImports(s); !hasImports {
-		return warnings
-	}
-	isSelected := func(room event.RoomID) bool { return q.WithConversations && s.Holds().KnowsParty(room, q.People) }
-	found, err := a.Recipients().HasImportedReactions(ctx, s, q.People, q.Rooms, isSelected)
-	return append(warnings, warnIf(warnOfReactions, found, err)...)
 }
 
 // warnIf also warns if the look-up has failed. That must not fail the request, whose hold may be set already.

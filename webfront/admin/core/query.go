@@ -115,7 +115,7 @@ func (q *Query) Period(since, until string) event.Period {
 // People returns the people that a parameter names. It refuses a name that nobody has had, which would look like somebody who did nothing.
 func (q *Query) People(s *chat.State, name string) (out []event.Principal) {
 	for _, text := range q.Values[name] {
-		if name == PostedBy.Name && (objects.NamesGroup(text) || custodians.NamesHold(text)) {
+		if name == PostedBy.Name && (objects.MeansGroup(s, text) || custodians.NamesHold(text)) {
 			continue // SelectPeople resolves it
 		}
 		who, err := event.Principal(text), error(nil)

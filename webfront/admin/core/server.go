@@ -28,10 +28,8 @@ type Server struct {
 	EffectBudget  int                          // messages that the preview of one change may read
 	NamesByHash   map[[sha256.Size]byte]string // the credentials of the configuration, by the hash of the token
 
-	// CountWithin is how long a search may count the received messages that it leaves out.
-	CountWithin time.Duration
-	Received    *recipients.Cache // for searches
-	names       mentionnames.Cache
+	Received *recipients.Cache // for searches
+	names    mentionnames.Cache
 }
 
 // New returns a Server that keeps o, and fills in its defaults.
@@ -45,7 +43,6 @@ func New(o *Options) (*Server, error) {
 		ConfirmWithin: confirmWithin,
 		Rebuilds:      make(chan struct{}, MaxRebuilds),
 		EffectBudget:  maxEffectReading,
-		CountWithin:   time.Second,
 		Received:      recipients.NewCache(o.Now),
 		NamesByHash:   map[[sha256.Size]byte]string{},
 	}

@@ -6,10 +6,8 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"parley/internal/admin/objects"
-	"parley/internal/past/memberships"
 	"parley/internal/past/recipients"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -100,9 +98,7 @@ type groupMembers func(group event.Principal) ([]event.Principal, error)
 
 // membersFor returns the groupMembers of a question. It reads the log once, and only if it is called.
 func (r Resolver) membersFor(ctx context.Context, q *Question) groupMembers {
-	read := sync.OnceValues(func() (*memberships.History, error) {
-		return memberships.Read(ctx, r.Log, r.Index, r.State)
-	})
+	read := recipients.Finder{Log: r.Log, Index: r.Index}.Memberships(ctx, r.State)
 	return func(group event.Principal) (members []event.Principal, err error) {
 		if q.PresentMembers {
 			for member := range r.State.Directory().UsersIn(group) {

@@ -29,13 +29,6 @@ func (d *Desk) FindMessages(ctx context.Context, q Question, byOthers recipients
 	return q.merge(own, anybody, countedTwice, n), err
 }
 
-// FurtherHits counts the messages in some ranges that a question would find if it had no authors, and does not find.
-func (d *Desk) FurtherHits(ctx context.Context, q Question, among recipients.Received,
-) (count int, complete bool, err error) {
-	anybody, own, err := d.findWithin(ctx, q, among, 0)
-	return max(anybody.Total-own, 0), anybody.Total <= MaxCounted, err
-}
-
 // findWithin returns the first n hits of a question by anybody in some ranges, and how many hits its authors have
 // there.
 func (d *Desk) findWithin(ctx context.Context, q Question, ranges recipients.Received, n int,

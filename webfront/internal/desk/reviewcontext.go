@@ -30,7 +30,7 @@ type ItemInContext struct {
 // It has neither a room nor an exact time, because these would locate a reported message.
 func (i *ItemInContext) HoldInfo() event.HoldInfo {
 	return event.HoldInfo{
-		Reason: "Preservation of records", Authors: []event.Principal{i.author},
+		Reason: "Preservation of records", Authors: []event.Principal{i.author}, WithRooms: true,
 		From: i.written.Since / holds.Day * holds.Day, To: (i.written.Until/holds.Day+1)*holds.Day - 1,
 	}
 }

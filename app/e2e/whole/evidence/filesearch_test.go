@@ -52,25 +52,30 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 		const kept, all = "posted replaced hidden", "posted replaced hidden unposted"
 		for query, want := range map[string]string{
 			"filter=falcon": all, "filter=kickback&all_texts=false": kept, "filter=/kick.b[a]ck/": all,
-			"filter=kickback+NEAR/5+falcon+NOT+zqhidden": "posted replaced unposted",
-			"filter=falcon&user_uri=bob":                 "",
-			"filter=falcon&user_uri=bob&with_rooms=true": all,
-			"filter=falcon&room=Lobby":                   "",
+			"filter=kickback+NEAR/5+falcon+NOT+zqhidden":  "posted replaced unposted",
+			"filter=falcon&user_uri=bob&with_rooms=false": "",
+			"filter=falcon&user_uri=bob":                  all,
+			"filter=falcon&room=Lobby":                    "",
 		} {
 			for _, route := range []string{"/messages", "/messages/page"} {
-				if got := r.officer.Must("GET %s?file_contents=true&%s", route, query); fileWords(got.Text) != want {
+				if got := r.officer.Must("GET %s?%s", route, query); fileWords(got.Text) != want {
 					t.Errorf("%s with %s finds %q, want %q: %s", route, query, fileWords(got.Text), want, got.Text)
 				}
-				if got := r.officer.Must("GET %s?%s", route, query).Text; strings.Contains(got, "note") {
-					t.Errorf("%s with %s looks into files without being asked: %s", route, query, got)
+				got := r.officer.Must("GET %s?file_contents=false&%s", route, query).Text
+				if strings.Contains(got, "note") {
+					t.Errorf("%s with %s looks into files although told not to: %s", route, query, got)
 				}
 			}
 		}
 		if got := warningsOf(r.officer.Must(search, "falcon")); !strings.Contains(got, "1 file (other type: 1)") {
 			t.Errorf("the warnings are %q", got)
 		}
+		exact := r.pool.MustRun("message", "search", "falcon", "--case-sensitive")
+		if !strings.Contains(exact.String(), "which are searched only for words") {
+			t.Errorf("a search that cannot look into files does not say so: %v", exact)
+		}
 		for _, command := range []string{"search falcon", "find --filter falcon", "find --filter falcon --csv"} {
-			got := r.pool.Run(strings.Fields("message " + command + " --file-contents")...)
+			got := r.pool.Run(strings.Fields("message " + command)...)
 			if !strings.Contains(got.Stdout, "A kick-back for <b>falcon</b> zqposted") {
 				t.Errorf("%q shows no excerpt: %v", command, got)
 			}

@@ -55,7 +55,7 @@ func TestNothingReceivedIsMissing(t *testing.T) {
 func (m *recipientModel) setHolds(third int) {
 	for i, p := range m.people {
 		if i%3 == third {
-			m.admin.Must(`PUT /holds/%s {"user_uri":[%q],"with_rooms":true}`, p.hold, p.name)
+			m.admin.Must(`PUT /holds/%s {"user_uri":[%q]}`, p.hold, p.name)
 		}
 	}
 }

@@ -51,8 +51,8 @@ func TestSearchesCountUnsearchedFiles(t *testing.T) {
 	r.pool.AwaitProjections()
 
 	for filter, want := range map[string]string{
-		"": "4", "&room=Desk&user_uri=alice": "4", "&room=Lobby": "0", "&user_uri=bob": "0",
-		"&user_uri=bob&with_rooms=true": "4", "&end_date=2020-01-01T00:00:00Z": "0",
+		"": "4", "&room=Desk&user_uri=alice": "4", "&room=Lobby": "0", "&user_uri=bob&with_rooms=false": "0",
+		"&user_uri=bob": "4", "&end_date=2020-01-01T00:00:00Z": "0",
 	} {
 		for _, route := range []string{"/messages", "/messages/page"} {
 			path := route + "?filter=nowhere" + filter

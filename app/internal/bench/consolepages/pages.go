@@ -91,7 +91,7 @@ func compliance(p Pool) []Page {
 		page("who saw a message of it", around+"&result_size=0",
 			fmt.Sprintf("%s/readers?result_size=50&id=%d", room, p.Message)),
 		page("who saw the busiest room", room+"/readers?result_size=50"),
-		page("what a person wrote, and read", "/messages/page?user_uri="+author,
+		page("what a person wrote, and read", "/messages/page?with_rooms=false&user_uri="+author,
 			"/activity?about=reads&result_size=50&user="+author),
 		page("what a person received", "/messages/page?with_rooms=true&user_uri="+author),
 		page("Holds, Retention, Feeds", "/holds?released=true", "/categories?result_size=50&list_size=1", "/feeds"),

@@ -21,6 +21,9 @@ func (a *API) splitCaseLists(ctx context.Context, q *adminapi.CaseQuery) error {
 		if objects.NamesGroup(name) {
 			return objects.FoundBy(objects.Principal)(state, name)
 		}
+		if objects.MeansGroup(state, name) {
+			return true
+		}
 		_, others, err := custodians.SplitHolds(state, []string{name})
 		return len(others) == 0 && !errors.Is(err, chat.ErrNotFound)
 	}
@@ -44,11 +47,12 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	if err != nil {
 		return err
 	}
-	q.People = slices.DeleteFunc(slices.Clone(typed), objects.NamesGroup)
+	isGroup := func(name string) bool { return objects.MeansGroup(state, name) }
+	q.People = slices.DeleteFunc(slices.Clone(typed), isGroup)
 	for _, custodian := range held {
 		q.People = append(q.People, custodian.Address())
 	}
-	groups := slices.DeleteFunc(typed, func(name string) bool { return !objects.NamesGroup(name) })
+	groups := slices.DeleteFunc(typed, func(name string) bool { return !isGroup(name) })
 	if err := a.addCaseGroups(ctx, state, q, groups); err != nil {
 		return err
 	}

@@ -129,6 +129,9 @@ func (a *API) warnOfImports(ctx context.Context, w http.ResponseWriter, s *chat.
 func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.HoldChange) error {
 	name := r.PathValue("hold")
 	o.Reason = strings.TrimSpace(c.Remark)
+	if core.IsFromConsole(r) && c.WithRooms != nil && *c.WithRooms {
+		c.WithConversations = nil // the console of release 0.7 sends false for the box that with_rooms implies
+	}
 	revision := func() event.Offset {
 		h, _ := a.Pool.State().Holds().Hold(name)
 		return h.Revision
@@ -139,24 +142,28 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		if err != nil {
 			return err
 		}
-		next := s.HoldAfter(name, cmd.Info)
+		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
+		if err := a.addFormerMembers(r.Context(), w, s, cmd); err != nil {
+			return err
+		}
+		next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)
 		if cmd.Info.Conversations, err = a.Recipients().UnrecordedConversations(r.Context(), s, &next); err != nil {
 			return err
 		}
-		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
+		if !s.Uses(event.Format08) && len(cmd.Info.Authors) > 0 && !cmd.Info.KeepsConversations() {
+			core.AddWarning(w, "`parley pool upgrade finish` will widen this hold to what its custodians received; "+
+				"to keep only what they wrote, set it again afterwards with --with-rooms=false")
+		}
 		if c.UserURI != nil {
 			core.AddWarnings(w, leftOutOfHold(s, &next, *c.UserURI))
 		}
 		if core.AsksWhatIf(r) {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
 			a.warnOfImports(r.Context(), w, s, &next)
-			if !cmd.Info.WithRooms {
-				a.lookUpReceived(r.Context(), w, cmd)
-			}
 		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
-			a.lookUpReceived(r.Context(), w, cmd)
+			a.lookUpReceived(r.Context(), w, name)
 			return a.answerHold(r.Context(), w, name)
 		})
 	}
@@ -166,24 +173,42 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	return core.RetryConflict(r.Context(), revision, change)
 }
 
+// addFormerMembers adds to a command the people who were in the groups of its hold during the hold's period. A pool of
+// format 0.7 cannot store them as members, so there the hold names them, if its list has room.
+func (a *API) addFormerMembers(ctx context.Context, w http.ResponseWriter, s *chat.State, c *chat.SetHold) error {
+	next := s.HoldAfter(c.Hold, c.Info)
+	former, err := a.Recipients().Memberships(ctx, s).MissingIn(&next)
+	if err != nil || len(former) == 0 {
+		return err
+	}
+	if s.Uses(event.Format08) {
+		c.FormerMembers = former
+		return nil
+	}
+	authors := next.Authors(s.People())
+	for _, member := range former {
+		authors = append(authors, s.People().Name(member.ID))
+	}
+	slices.Sort(authors)
+	authors = slices.Compact(authors)
+	if len(authors)+len(c.Info.Rooms)+len(c.Info.Categories) > chat.MaxHoldFilter {
+		core.AddWarning(w, "the hold covers the former members of its groups only after `parley pool upgrade finish`")
+		return nil
+	}
+	c.Info.Authors, c.Info.AsOf = authors, s.At()
+	return nil
+}
+
 // lookUpWithin is how long the answer to a change of a hold waits for what its custodians received.
 const lookUpWithin = 5 * time.Second
 
-// lookUpReceived resolves a hold with rooms. Of another hold with custodians, it says how much it leaves out.
-func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, c *chat.SetHold) {
+// lookUpReceived resolves a hold, if it has rooms.
+func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, name string) {
 	ctx, cancel := context.WithTimeout(ctx, lookUpWithin)
 	defer cancel()
-	var warning string
-	switch {
-	case len(c.Info.Authors) == 0:
-	case !c.Info.WithRooms:
-		warning = a.ReceivedOutside(ctx, c.Hold, c.Info)
-	case a.ResolveHold(ctx, c.Hold) != nil:
-		warning = "the hold is set; it keeps all messages of its rooms and period until the pool has looked up what " +
-			"its custodians received"
-	}
-	if warning != "" {
-		w.Header().Add(adminapi.WarningHeader, warning)
+	if a.ResolveHold(ctx, name) != nil {
+		core.AddWarning(w, "the hold is set; it keeps all messages of its rooms and period until the pool has "+
+			"looked up what its custodians received")
 	}
 }
 

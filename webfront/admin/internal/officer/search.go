@@ -2,14 +2,12 @@ package officer
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"slices"
 	"strconv"
 
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
-	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -107,9 +105,6 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	leftOut := a.LeftOut(r, audience, &scope, func(ctx context.Context, among recipients.Received) (int, bool, error) {
-		return d.FurtherHits(ctx, q, among)
-	})
 	var texts []desk.OtherText
 	if core.WantsAllTexts(r) {
 		texts, err = a.OtherTexts(r.Context(), d, q.Rooms)
@@ -138,11 +133,6 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordExcerpts(r, scope, shown, excerpts); err != nil {
 		return err
 	}
-	found := "hit"
-	if q.Text == "" {
-		found = "message"
-	}
-	core.AddWarnings(w, leftOut.Warnings(found)) // counts reveal something too, so they follow the record
 	if err := core.WarnOfUnsearchedFiles(w, r, d, q, byOthers, texts); err != nil {
 		return err
 	}

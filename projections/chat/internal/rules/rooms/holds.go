@@ -16,7 +16,7 @@ import (
 const (
 	MaxHolds       = 500    // active ones
 	maxHoldNames   = 10_000 // names that were ever used
-	maxHoldFilter  = 1_000  // rooms, categories and authors of one hold
+	MaxHoldFilter  = 1_000  // rooms, categories and authors of one hold
 	maxHoldAuthors = 10_000 // of all active holds together: the event of a purge may have to list them
 	maxHoldReason  = 4_096  // bytes
 	maxHeldListed  = 100    // messages listed in a refusal
@@ -119,8 +119,8 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 	}
 	n := len(info.Rooms) + len(info.Categories) + len(info.Authors)
 	switch {
-	case n > maxHoldFilter:
-		return refusal.Refuse(refusal.CodeTooLarge, "cannot set %s: it names %d rooms, categories and authors; the maximum is %d", what, n, maxHoldFilter)
+	case n > MaxHoldFilter:
+		return refusal.Refuse(refusal.CodeTooLarge, "cannot set %s: it names %d rooms, categories and authors; the maximum is %d", what, n, MaxHoldFilter)
 	case info.From < 0 || info.To < 0 || info.To != 0 && info.To < info.From:
 		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s: its start %s is after its end %s", what, refusal.ToSecond(info.From), refusal.ToSecond(info.To))
 	case info.WithConversations && len(info.Authors) == 0:
