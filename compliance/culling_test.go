@@ -270,6 +270,8 @@ func (f *exporter) withList(name string, data []byte) *exporter {
 
 func TestTamperingWithACulledExport(t *testing.T) {
 	f := newFalcon(t)
+	f.plan.SearchedFiles, f.plan.UnreadFiles = true, 1
+	f.plan.Unread = []culling.UnreadFile{{Offset: f.listed[0], Name: "falcon.zip", Reason: "other type"}}
 	l := f.ledger()
 	for _, selectedOnly := range []bool{false, true} {
 		export := func(plan culling.Plan) *exporter {

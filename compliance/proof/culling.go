@@ -27,7 +27,8 @@ func (c *Case) checkCulling() error {
 	if c.Culling == nil && len(c.CulledLists) == 0 {
 		return nil
 	}
-	if c.Culling == nil || !slices.Equal(slices.Sorted(maps.Keys(c.CulledLists)), culling.Files) {
+	lists := slices.Sorted(maps.Keys(c.CulledLists))
+	if c.Culling == nil || !slices.Equal(lists, culling.Files) && !slices.Equal(lists, c.Culling.Lists()) {
 		return fmt.Errorf("%s: culling and the hashes of %v must go together", FileProof, culling.Files)
 	}
 	if err := c.Culling.Check(); err != nil {
@@ -36,12 +37,18 @@ func (c *Case) checkCulling() error {
 	return nil
 }
 
+// listsUnsearched reports whether a case has culling.FileUnsearched.
+func (c *Case) listsUnsearched() bool {
+	_, has := c.CulledLists[culling.FileUnsearched]
+	return has
+}
+
 // hashLists compares the lists of a case with their signed hashes, and adds them to the files that it must have.
 func (v *verifier) hashLists(want map[string]bool) error {
 	if v.proof.Case.plan() == nil {
 		return nil
 	}
-	for _, name := range culling.Files {
+	for _, name := range slices.Sorted(maps.Keys(v.proof.Case.CulledLists)) {
 		want[name] = true
 		sum, before := v.proof.Case.CulledLists[name], len(v.report.Findings)
 		if err := v.file(name, sum[:], unknownSize); err != nil {

@@ -135,7 +135,7 @@ type Case struct {
 	WithoutMatches bool `json:"without_policy_matches,omitempty"`
 	// Culling says which of the selected messages the case only lists or withholds.
 	Culling *culling.Plan `json:"culling,omitempty"`
-	// CulledLists has the SHA-256 of each of culling.Files, if Culling is set.
+	// CulledLists has the SHA-256 of each list, if Culling is set.
 	CulledLists map[string]tlog.Hash `json:"culled_lists,omitempty"`
 	// OmittedKinds has further kinds of events that the case does not select, because they can reveal other rooms,
 	// legal holds or supervision.

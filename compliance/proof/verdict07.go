@@ -120,6 +120,7 @@ func (r *Report) culledCoverage() (out sentences) {
 				"either side, within the selection, unless they are withheld. The sender can have added single "+
 				"messages.", plain.Count(plan.Around, "message")),
 			plan.AboutFiles())
+		out.addIf(r.Case.listsUnsearched() && plan.UnreadFiles > 0, "These are named in "+culling.FileUnsearched+".")
 	}
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
 
@@ -34,6 +35,22 @@ func newMatter(t *testing.T) (*fixture, event.RoomID) {
 	f.write(hall, "bob", "falcon three")
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"],"with_rooms":false}`)
 	return f, hall
+}
+
+// Release 0.7 would demand all lines of a list in one message.
+func TestAListOfTermsWaitsForTheUpgrade(t *testing.T) {
+	t.Parallel()
+	const list = `{"terms":"- heron,\r\n- osprey"}`
+	f, _ := newMatter(t)
+	f.same("cleaned", want[objects.TermsSet](f, 200, "PUT", "/holds/H/terms", list).Terms, "heron\nosprey")
+	f = fixtureOf(t, admintest.NewIn(t, "", event.Format07))
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{}`)
+	want[objects.TermsSet](f, 200, "PUT", "/holds/H/terms", `{"terms":"heron OR osprey"}`)
+	for _, body := range []string{list, `{"terms":"heron, osprey"}`} {
+		if got := f.do("PUT", "/holds/H/terms", body).Body.String(); !strings.Contains(got, "upgrade finish") {
+			t.Errorf("%s is answered with %s", body, got)
+		}
+	}
 }
 
 func TestTermsAndMarksLeaveTheHoldAsItIs(t *testing.T) {
@@ -91,7 +108,7 @@ func TestBadTermsAndMarksAreRefused(t *testing.T) {
 	t.Parallel()
 	f, _ := newMatter(t)
 	head := f.head()
-	for _, body := range []string{`{}`, `{"terms":"(falcon OR hawk"}`, `{"terms":"??"}`, `{"terms":"falcon\nhawk"}`} {
+	for _, body := range []string{`{}`, `{"terms":"(falcon OR hawk"}`, `{"terms":"??"}`, `{"terms":"falcon\n(hawk"}`} {
 		f.refused(400, chat.CodeInvalid, "PUT", "/holds/H/terms", body)
 	}
 	for _, fields := range []string{`"message_id":1`, `"message_id":1,"mark":"keep"`, `"mark":"produce"`,

@@ -23,6 +23,7 @@ import (
 type listing struct {
 	state  *chat.State
 	only   []chat.Room // the rooms that the request names
+	typed  string      // the words, with a list as one query
 	search bool        // the words are those of a search, and not a filter
 
 	own      core.Selection      // what the people whom the request names have written
@@ -80,6 +81,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	} else {
 		core.WarnOfOperators(w, q.Filter, filterHasNoOperators)
 	}
+	l.typed = l.anybody.Query.Text
 	audience := core.Audience{State: l.state, People: people, Rooms: l.roomIDs(), Since: l.anybody.Query.From}
 	if l.byOthers, err = a.core.ByOthers(r, audience); err != nil {
 		return err
@@ -104,11 +106,11 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 		return err
 	}
 	if len(l.byOthers) > 0 {
-		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.byOthers.Rooms()); err != nil {
+		if err := a.narrow(r.Context(), l.state, &l.anybody, l.typed, l.byOthers.Rooms()); err != nil {
 			return err
 		}
 	}
-	return a.narrow(r.Context(), l.state, &l.own, q.Filter, l.roomIDs())
+	return a.narrow(r.Context(), l.state, &l.own, l.typed, l.roomIDs())
 }
 
 // listedPeople resolves the people of a listing. Only a search has the wide defaults.
@@ -149,7 +151,7 @@ func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) 
 		}
 	}
 	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles}
-	asked.Text = r.URL.Query().Get(core.SearchWords.Name)
+	asked.Text = l.typed
 	if err := core.WarnOfUnsearchedFiles(w, r, d, asked, l.byOthers, texts); err != nil {
 		return nil, err
 	}

@@ -1073,6 +1073,11 @@ components:
           description: with these messages
           format: int64
           type: integer
+        unsearched:
+          description: 'with filter: the rows of unsearched.csv'
+          items:
+            $ref: '#/components/schemas/UnsearchedFile'
+          type: array
         withheld:
           description: messages in withheld rooms, which the other numbers leave out
           format: int64
@@ -3299,7 +3304,7 @@ components:
           description: name
           type: string
         members:
-          description: who has been in these groups since the hold named them
+          description: members of these groups, in the period or since
           items:
             type: string
           type: array
@@ -3395,8 +3400,9 @@ components:
           description: also what others wrote to them directly
           type: boolean
         with_rooms:
-          description: also what they received or read in any room
+          description: also all that they received or read
           type: boolean
+          x-default: true
       type: object
     Holdings:
       properties:
@@ -6580,7 +6586,7 @@ components:
     TermsChange:
       properties:
         terms:
-          description: 'one line as in the compliance search, at most 4096 bytes; empty: none'
+          description: 'as in the compliance search; a list has one on each line. Empty: none'
           type: string
       type: object
     TermsSet:
@@ -6840,6 +6846,33 @@ components:
         remedy:
           type: string
       type: object
+    UnsearchedFile:
+      properties:
+        at:
+          type: string
+        by:
+          type: string
+        file:
+          description: its id; also empty if it is not in this pool
+          type: string
+        message_id:
+          description: 'of the first message with the file; 0: it was never posted'
+          format: int64
+          type: integer
+        name:
+          description: empty if an export withholds its message
+          type: string
+        reason:
+          description: 'for people, such as: picture or scan'
+          type: string
+        room_id:
+          type: string
+        room_name:
+          type: string
+        size:
+          format: int64
+          type: integer
+      type: object
     Upgrade:
       properties:
         finished:
@@ -6848,6 +6881,11 @@ components:
         format:
           description: format of the data that the pool writes, such as 0.8
           type: string
+        holds_to_widen:
+          description: legal holds that finishing widens; needs the right hold.read
+          items:
+            type: string
+          type: array
         newest_format:
           description: format that the version of the answering node can write
           type: string
@@ -9374,23 +9412,24 @@ paths:
             items:
               type: string
             type: array
-        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its members in the period, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
           in: query
           name: user
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
           in: query
           name: with_rooms
           schema:
             type: boolean
+            x-default: true
         - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
           in: query
           name: hold
@@ -9420,7 +9459,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
+        - description: terms, as in the compliance search; a list has one on each line. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
           in: query
           name: filter
           schema:
@@ -9512,23 +9551,24 @@ paths:
             items:
               type: string
             type: array
-        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its members in the period, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
           in: query
           name: user
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
           in: query
           name: with_rooms
           schema:
             type: boolean
+            x-default: true
         - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
           in: query
           name: hold
@@ -9558,7 +9598,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
+        - description: terms, as in the compliance search; a list has one on each line. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
           in: query
           name: filter
           schema:
@@ -9626,23 +9666,24 @@ paths:
             items:
               type: string
             type: array
-        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, group:NAME for its members in the period, hold:NAME for the custodians of a legal hold, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
           in: query
           name: user
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
           in: query
           name: with_rooms
           schema:
             type: boolean
+            x-default: true
         - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
           in: query
           name: hold
@@ -9672,7 +9713,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
+        - description: terms, as in the compliance search; a list has one on each line. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts
           in: query
           name: filter
           schema:
@@ -13331,7 +13372,7 @@ paths:
     get:
       operationId: getMessages
       parameters:
-        - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT, NEAR/5 and brackets
+        - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT, NEAR/5 and brackets, and a list that finds any of its lines
           in: query
           name: filter
           schema:
@@ -13358,21 +13399,16 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: posted by one of these people, by a member of group:NAME, or by a custodian of hold:NAME
+        - description: these people, the members of group:NAME, or the custodians of hold:NAME
           in: query
           name: user_uri
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
-          schema:
-            type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
-          in: query
-          name: with_rooms
           schema:
             type: boolean
         - description: 'maximum number of results, 0 to 2147483647; default: all'
@@ -13381,6 +13417,12 @@ paths:
           schema:
             format: int64
             type: integer
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
+            x-default: true
         - description: only in these rooms
           in: query
           name: room
@@ -13403,6 +13445,7 @@ paths:
           name: file_contents
           schema:
             type: boolean
+            x-default: true
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -13436,7 +13479,7 @@ paths:
     get:
       operationId: getMessagesPage
       parameters:
-        - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets; default: any message'
+        - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets, and a list that finds any of its lines; default: any message'
           in: query
           name: filter
           schema:
@@ -13449,23 +13492,24 @@ paths:
               - or
               - exact
             type: string
-        - description: posted by one of these people, by a member of group:NAME, or by a custodian of hold:NAME
+        - description: these people, the members of group:NAME, or the custodians of hold:NAME
           in: query
           name: user_uri
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
           in: query
           name: with_rooms
           schema:
             type: boolean
+            x-default: true
         - description: 'in one of these rooms or categories; default: all'
           in: query
           name: room
@@ -13520,6 +13564,7 @@ paths:
           name: file_contents
           schema:
             type: boolean
+            x-default: true
         - description: answer with all hits, at most 10000, as a CSV file, whose cells no spreadsheet takes for formulas
           in: query
           name: csv
@@ -13546,6 +13591,90 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: A page of the messages of all rooms that match, by the time of posting, with earlier versions; Parley-Total counts them from here on, up to 10001
+      tags:
+        - Messages
+      x-recorded: true
+      x-right: message.read
+      x-roles:
+        - administrator
+        - auditor
+        - compliance-officer
+  /messages/unsearched:
+    get:
+      operationId: getMessagesUnsearched
+      parameters:
+        - description: these people, the members of group:NAME, or the custodians of hold:NAME
+          in: query
+          name: user_uri
+          schema:
+            items:
+              type: string
+            type: array
+        - description: for the people named, of all that they received only the direct conversations
+          in: query
+          name: with_conversations
+          schema:
+            type: boolean
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
+            x-default: true
+        - description: 'in one of these rooms or categories; default: all'
+          in: query
+          name: room
+          schema:
+            items:
+              type: string
+            type: array
+        - in: query
+          name: category
+          schema:
+            items:
+              type: string
+            type: array
+        - in: query
+          name: start_date
+          schema:
+            format: date-time
+            type: string
+        - in: query
+          name: end_date
+          schema:
+            format: date-time
+            type: string
+        - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: answer with a CSV file, whose cells no spreadsheet takes for formulas
+          in: query
+          name: csv
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/UnsearchedFile'
+                type: array
+            text/csv:
+              schema:
+                format: binary
+                type: string
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: All files of some people, rooms and period that the pool has not wholly read, so that a search can miss their words
       tags:
         - Messages
       x-recorded: true
@@ -15431,21 +15560,16 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: posted by one of these people, by a member of group:NAME, or by a custodian of hold:NAME
+        - description: these people, the members of group:NAME, or the custodians of hold:NAME
           in: query
           name: user_uri
           schema:
             items:
               type: string
             type: array
-        - description: for the people named, also what others wrote to them in direct conversations
+        - description: for the people named, of all that they received only the direct conversations
           in: query
           name: with_conversations
-          schema:
-            type: boolean
-        - description: for the people named, also what they received or read in any room; it includes with_conversations
-          in: query
-          name: with_rooms
           schema:
             type: boolean
         - description: 'maximum number of results, 0 to 2147483647; default: all'
@@ -15454,6 +15578,11 @@ paths:
           schema:
             format: int64
             type: integer
+        - description: for the people named, also what they received or read
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
         - description: only the messages with these message_ids
           in: query
           name: id

@@ -80,6 +80,54 @@ func TestSentencesAndCodeAreFoundWithAWarning(t *testing.T) {
 	}
 }
 
+func TestSearchWithAList(t *testing.T) {
+	f, freeze := indexed(t)
+	hall := f.place("Hall", true)
+	const heron, osprey, linked = "a heron", "an osprey", "see [the draft](https://dms.example/7) today"
+	for _, text := range []string{heron, osprey, "neither", linked} {
+		hall.say("alice", text)
+	}
+	freeze()
+	long := "1. heron\r\n\r\n2. osprey NOT lunch,"
+	for i := range 100 {
+		long += fmt.Sprintf("\r\n“project %d”", i)
+	}
+	for _, f := range []*fixture{f, fixtureOf(t, f.pool)} { // with the index, and without
+		for _, list := range []string{"heron\nosprey", "heron, osprey", "heron or osprey", long, "/h.ron/\nosprey"} {
+			f.finds(filter(list), heron, osprey)
+		}
+		f.finds(filter("(heron OR\nosprey)\nAND an"), osprey)
+		f.finds(filter(`"draft today"`), linked)
+		f.finds(filter("heron\nosprey") + "&match_clause=all")
+	}
+	for _, route := range []string{"/messages", "/messages/page"} {
+		f.expectWarning("in the query", "as one term", "GET", route+filter("heron, an osprey"), "")
+		f.refused(400, chat.CodeInvalid, "GET", route+filter("heron\n(osprey"), "")
+	}
+}
+
+// The record of a list says who saw a message, and loses its words with a hit.
+func TestRecordOfAList(t *testing.T) {
+	p := newPlace(t, true)
+	id := p.say("alice", "an osprey")
+	search := func(list string) event.Offset {
+		streamed[adminapi.FoundMessage](p.fixture, "/messages"+filter(list)+"&purpose="+url.QueryEscape(list[:5]))
+		return p.head()
+	}
+	found := search("heron\nosprey")
+	search("tulip\ndaisy")
+	var purposes []string
+	for _, reader := range want[[]desk.Reader](p.fixture, 200, "GET", fmt.Sprint("/rooms/Desk/readers?id=", id), "") {
+		if reader.Way == desk.Looked {
+			purposes = append(purposes, reader.Purpose)
+		}
+	}
+	p.same("who saw it", strings.Join(purposes, "; "), "heron")
+	p.takes(0, rm, `{"filter":"heron\nosprey","remove":true}`)
+	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+	p.erased(found)
+}
+
 func TestFilterHasNoOperators(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "the merger")

@@ -202,6 +202,7 @@ func TestReadsAreRecorded(t *testing.T) {
 		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby",
 		"GET /messages/page": "/messages/page?filter=nothing", "GET /rooms/{room}/conversation": "/rooms/Lobby/conversation?result_size=0", "GET /rooms/{room}/past": "/rooms/Lobby/past",
 		"GET /rooms/{room}/readers": "/rooms/Lobby/readers?id=1", "GET /activity": "/activity?about=holds", "GET /rooms/{room}/insiders": "/rooms/Lobby/insiders",
+		"GET /messages/unsearched":              "", // it needs the list of files
 		"GET /supervisions/{supervision}/proof": "", "GET /holds/{hold}/matter": "/holds/H/matter",
 
 		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "",

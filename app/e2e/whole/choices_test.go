@@ -79,7 +79,7 @@ func (w *world) textWith(unique *word) string {
 	mentioned := pick(w.dice, w.present()...)
 	long := strings.Repeat("very ", 30) + "long"
 	ending := pick(w.dice, "", "", "mention", "mention", "mention", "@all", flaggedTerm,
-		"**bold** `code`", "日本語 é <b>&", "a\nb", long)
+		"**bold** `code` [label](https://dms.example.com/d/7) end", "日本語 é <b>&", "a\nb", long)
 	if ending == "mention" {
 		ending = "@" + mentioned.name
 	}

@@ -30,7 +30,7 @@ func (w *world) someMatter() (string, *matter) {
 
 func setHoldTerms(w *world) {
 	name, set := w.someMatter()
-	terms := pick(w.dice, commonWord, flaggedTerm, commonWord+" NOT "+flaggedTerm, "")
+	terms := pick(w.dice, commonWord, flaggedTerm+"\nabsent", commonWord+" NOT "+flaggedTerm, "")
 	if set != nil && w.sendWithPreview(`PUT /holds/%s/terms {"terms":%q}`, name, terms).OK() {
 		set.terms = terms
 		w.officer().Do("GET /case/zip?hold=%s", name) // which the hold lists, unless the terms find nothing

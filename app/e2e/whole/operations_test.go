@@ -49,6 +49,7 @@ func init() {
 		{"reply", 50, webClient, quick, withMessage(reply)},
 		{"correct", 30, webClient, quick, withMessage(correct, hasAuthorOnline)},
 		{"withdraw", 6, webClient, quick, withMessage(withdraw, hasAuthorOnline)},
+		{"copy-a-link", 3, webClient, quick, copyMessageWithLink},
 		{"share-file", 20, webClient, quick, shareFile},
 		{"download", 20, webClient, quick, withMessage(download, hasFile)},
 		{"search-in-file", 10, webClient, quick, withMessage(searchInFile, hasFile)},

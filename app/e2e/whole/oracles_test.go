@@ -48,6 +48,8 @@ var oracles = []oracle{
 	{"exports", atChecks, compareExportsWithShown},
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{cullingOracle, atChecks, searchCulledExports},
+	{termListOracle, atChecks, compareListWithItsTerms},
+	{screenCopyOracle, atChecks, searchExportForCopy},
 	{"legal holds", atChecks, compareHeldWithStored},
 	{"lists of holds", atChecks, compareListedHoldsWithCustodians},
 	{"matters", atChecks, compareMattersWithExports},

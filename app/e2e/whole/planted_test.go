@@ -173,6 +173,16 @@ var plantedBugs = append([]plantedBug{
 			Is: "return chosen, nil", Becomes: `if BUG { chosen.Plan.Listed = nil }
 			return chosen, nil`,
 		}},
+	{termListOracle, "a list finds other messages than its terms", "post#1 post#2 post#3 post#4 post#5", planted.Bug{
+		Name: "a list loses its first term", File: "internal/text/compliancequery/query.go",
+		Is: "return parsed, patterns, true", Becomes: `if BUG { parsed.Operands = parsed.Operands[1:] }
+			return parsed, patterns, true`,
+	}},
+	{screenCopyOracle, "an export produces a copy of a withheld message", "copy-a-link#1 copy-a-link#2", planted.Bug{
+		Name: "quotations ignore what the screen shows", File: "internal/export/culling/choose/quotations.go",
+		Is: "message := asread.Of(m)", Becomes: `if BUG { return []string{m.Text} }
+			message := asread.Of(m)`,
+	}},
 	{"legal holds", "a held message is erased", "post#4 hold#5 hold#6 hold#7 remove-message#8", planted.Bug{
 		Name: "a hold covers only later messages", File: "webfront/admin/internal/officer/holds.go",
 		Is: "next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)",

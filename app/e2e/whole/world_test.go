@@ -35,6 +35,7 @@ type world struct {
 	words        map[string]*word
 	holds        map[string][]*word // what each legal hold has covered since it was set
 	custodians   map[string]*person // of the holds that name somebody
+	screenCopies []screenCopy
 	matters      map[string]*matter // of the holds that have terms or marks
 	feeds        []string
 	signIns      []*device        // all that SIP clients have made

@@ -18,7 +18,8 @@ type cullingFlags struct {
 
 func (f *cullingFlags) addTo(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.filter, "filter", "", "produce only the messages with these `TERMS`, typed as for "+
-		"'message find', with their threads and the messages around them; list the others without their texts")
+		"'message find' or one on each line, with their threads and the messages around them; list the others "+
+		"without their texts")
 	cmd.Flags().IntVar(&f.around, "around", adminapi.CaseAround,
 		"with --filter: produce `N` messages on either side of each hit")
 	cmd.Flags().StringArrayVar(&f.withhold, "withhold-message", nil, "`ROOM/ID=REASON`: leave out this message "+

@@ -130,7 +130,8 @@ func parseCommandLine(args []string) (*cobra.Command, error) {
 
 // olderOptions maps each older name of an option to today's name, followed by the commands that were released with it.
 var olderOptions = map[string][]string{
-	"user-uri":           {"user", "hold set", "message get", "message rm", "message find", "message search"},
+	"user-uri": {"user", "hold set", "message get", "message rm", "message find", "message search",
+		"message unsearched"},
 	"rooms":              {"room", "hold set", "wall choose"},
 	"categories":         {"category", "hold set"},
 	"scope":              {"category", "data export"},

@@ -206,7 +206,7 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	if err != nil {
 		return n, err
 	}
-	n.Hits = chosen.Hits
+	n.Hits, n.Unsearched = chosen.Hits, unsearchedOf(now, chosen.Plan)
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
 	elsewhere := map[event.FileID]bool{}
 	err = messages.each(ctx, messages.head, func(e *event.Envelope) error {

@@ -98,7 +98,7 @@ func (p *Prover) plan(
 	state := p.Views.State()
 	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
 	if q.Filter != "" {
-		request.IsHit = q.Terms.Finds
+		request.IsHit, request.Unread = q.Terms.Finds, unreadFilesOf(q.Terms)
 		request.Replacements, err = log.replacements()
 		if err != nil {
 			return choose.Result{}, err
@@ -110,15 +110,10 @@ func (p *Prover) plan(
 	}
 	var unreadFiles string
 	if q.Filter != "" {
-		files, err := q.Terms.Files()
-		if err != nil {
+		if err := q.Terms.Err(); err != nil {
 			return chosen, err
 		}
-		chosen.Plan.SearchedFiles, chosen.Plan.UnreadFiles = files.Searched, files.Unread
-		if files.Unread > 0 {
-			unreadFiles = fmt.Sprintf("the terms could not be searched in all the contents of %s (%s)",
-				plain.Count(files.Unread, "file"), files.Reasons)
-		}
+		unreadFiles = describeUnread(chosen.Plan.Unread)
 	}
 	isOptional := func(ref choose.Ref) bool { return !required[ref] }
 	if outside := slices.DeleteFunc(slices.Clone(chosen.Outside), isOptional); len(outside) > 0 {
@@ -127,11 +122,11 @@ func (p *Prover) plan(
 	}
 	if q.Filter != "" && !chosen.Produces {
 		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message and no file among the people, "+
-			"rooms and period of this export. Uploads that were never posted do not count. %s", plain.Quote(q.Filter),
-			strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
+			"rooms and period of this export. Uploads that were never posted do not count. %s",
+			firstOf([]string{q.Filter}), strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
 	}
 	if unreadFiles != "" {
-		q.Tell(unreadFiles)
+		q.Tell(unreadFiles + ", and so does " + culling.FileUnsearched + " in the export")
 	}
 	for _, warning := range cullingWarnings(state, q, &chosen) {
 		q.Tell(warning)
@@ -211,9 +206,12 @@ func nameMessages(state *chat.State, refs []choose.Ref) string {
 
 // firstOf quotes the first texts of a list, and counts the others, because a warning must fit into a header.
 func firstOf(texts []string) string {
-	const most = 20
+	const most, mostBytes = 20, 300
 	var quoted []string
 	for _, text := range texts[:min(most, len(texts))] {
+		if shorter := plain.Truncate(text, mostBytes); shorter != text {
+			text = shorter + "…"
+		}
 		quoted = append(quoted, plain.Quote(text))
 	}
 	if len(texts) > most {

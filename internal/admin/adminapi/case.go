@@ -58,17 +58,28 @@ func (q *CaseQuery) Tell(warning string) {
 type CaseTerms interface {
 	// Finds reports whether a message or one of its files has the terms.
 	Finds(message *event.Envelope) bool
-	// Files says what Finds has done with the files of the messages. After an error, it may have missed hits.
-	Files() (CaseFiles, error)
+	// SearchesFiles reports whether Finds looks into the contents of files.
+	SearchesFiles() bool
+	// WhyUnsearched says why the file of a link was not wholly searched, or returns "" if it was.
+	WhyUnsearched(file event.Link) string
+	// Err returns the first failure to read a file, after which Finds may have missed hits.
+	Err() error
 	// Unused returns the words and phrases that no hit has had so far, apart from those after NOT.
 	Unused() []string
 }
 
-// CaseFiles says how far the terms of an export were searched in the contents of files.
-type CaseFiles struct {
-	Searched bool
-	Unread   int    // files that the pool had not wholly read
-	Reasons  string // why, for people
+// UnsearchedFile is a file that the pool has not wholly read, so that a search can miss its words.
+type UnsearchedFile struct {
+	Name   string       `json:"name" doc:"empty if an export withholds its message"`
+	File   event.FileID `json:"file" doc:"its id; also empty if it is not in this pool"`
+	Size   uint64       `json:"size"`
+	Reason string       `json:"reason" doc:"for people, such as: picture or scan"`
+
+	Room      event.RoomID    `json:"room_id"`
+	RoomName  string          `json:"room_name"`
+	MessageID uint64          `json:"message_id" doc:"of the first message with the file; 0: it was never posted"`
+	By        event.Principal `json:"by"`
+	At        string          `json:"at"`
 }
 
 // CaseAround is the default of CaseQuery.Around.
@@ -108,6 +119,8 @@ type CaseCount struct {
 	Hits             int `json:"hits,omitempty" doc:"versions of messages that have the terms, also withheld ones"`
 	Listed           int `json:"listed,omitempty" doc:"messages that are only listed; messages leaves them out"`
 	WithheldMessages int `json:"withheld_messages,omitempty" doc:"single messages, with versions and quotations"`
+
+	Unsearched []UnsearchedFile `json:"unsearched,omitempty" doc:"with filter: the rows of unsearched.csv"`
 }
 
 // ImportedLater counts messages of a case that were posted in its time, and imported after it.

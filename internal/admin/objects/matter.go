@@ -34,7 +34,7 @@ type MatterExport struct {
 
 // TermsChange is the body of PUT /holds/{hold}/terms.
 type TermsChange struct {
-	Terms *string `json:"terms" doc:"one line as in the compliance search, at most 4096 bytes; empty: none"`
+	Terms *string `json:"terms" doc:"as in the compliance search; a list has one on each line. Empty: none"`
 }
 
 // TermsSet is the answer to a TermsChange.

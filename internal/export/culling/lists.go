@@ -3,6 +3,7 @@ package culling
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,7 +17,7 @@ const (
 	FilePrivilegeLog = "privilege-log.csv"
 )
 
-// Files has the names of the lists.
+// Files has the names of the lists whose rows follow from the events.
 var Files = []string{FileListed, FilePrivilegeLog}
 
 // RecipientsColumn is the index of the one column of the privilege log that a verifier cannot derive.
@@ -36,8 +37,11 @@ func FirstRow(file string) []string {
 
 // Header returns the names of the columns of a list.
 func Header(file string) []string {
-	if file == FileListed {
+	switch file {
+	case FileListed:
 		return append([]string{"date_utc", "author"}, placeColumns...)
+	case FileUnsearched:
+		return append([]string{"file_name", "size", "reason", "date_utc", "author"}, placeColumns...)
 	}
 	return append([]string{"date_utc", "author", "recipients", "reason"}, placeColumns...)
 }
@@ -56,16 +60,10 @@ func (r Rows) Of(e *event.Envelope, roomName string, recipients func() []event.P
 	if !isMessage {
 		return "", nil
 	}
-	date, author := message.At.UTC().Format(time.DateTime), r.Guard(message.By.Address())
-	id, offset := strconv.FormatUint(message.ID, 10), strconv.FormatUint(uint64(e.Offset), 10)
-	versionOf := ""
-	if message.Replaces.Any() {
-		versionOf = strconv.FormatUint(message.Replaces.Original(), 10)
-	}
-	place := []string{r.Guard(cmp.Or(roomName, unnamedRoom)), string(e.Room), id, versionOf, offset}
+	posting, place := r.posting(&message), r.place(e, &message, roomName)
 	reason := r.Plan.Reason(e.Offset)
 	if reason == "" {
-		return FileListed, append([]string{date, author}, place...)
+		return FileListed, append(posting, place...)
 	}
 	var addresses []string
 	for _, person := range recipients() {
@@ -74,7 +72,22 @@ func (r Rows) Of(e *event.Envelope, roomName string, recipients func() []event.P
 		}
 	}
 	to := r.Guard(strings.Join(addresses, "; "))
-	return FilePrivilegeLog, append([]string{date, author, to, r.Guard(lineEnds.Replace(reason))}, place...)
+	return FilePrivilegeLog, slices.Concat(posting, []string{to, r.Guard(lineEnds.Replace(reason))}, place)
+}
+
+// posting returns the cells for the date and the author.
+func (r Rows) posting(message *event.ChatMessage) []string {
+	return []string{message.At.UTC().Format(time.DateTime), r.Guard(message.By.Address())}
+}
+
+// place returns the cells for placeColumns.
+func (r Rows) place(e *event.Envelope, message *event.ChatMessage, roomName string) []string {
+	id, offset := strconv.FormatUint(message.ID, 10), strconv.FormatUint(uint64(e.Offset), 10)
+	versionOf := ""
+	if message.Replaces.Any() {
+		versionOf = strconv.FormatUint(message.Replaces.Original(), 10)
+	}
+	return []string{r.Guard(cmp.Or(roomName, unnamedRoom)), string(e.Room), id, versionOf, offset}
 }
 
 // lineEnds keeps a reason on one line, because programs read line ends within a cell in different ways.

@@ -18,7 +18,7 @@ import (
 // Plan says which messages of its scope an export does not produce. The pool signs it in proof.json. Each version of a
 // message has an offset of its own. Offsets that are not those of messages in the scope do no harm.
 type Plan struct {
-	Terms  string `json:"terms,omitempty"`  // as typed; empty: the export is not by terms, and lists nothing
+	Terms  string `json:"terms,omitempty"`  // one query; empty: the export is not by terms, and lists nothing
 	Around int    `json:"around,omitempty"` // how many messages are produced on either side of a hit
 	// Listed has the messages that the export lists without their texts, unless they are in Withheld. See AllExcept.
 	Listed   Ranges     `json:"listed,omitempty"`
@@ -31,6 +31,8 @@ type Plan struct {
 	// files in the scope that the pool had not wholly read.
 	SearchedFiles bool `json:"searched_files,omitempty"`
 	UnreadFiles   int  `json:"unread_files,omitempty"`
+	// Unread has these files, ascending by offset, while the export is written. The proof has them in FileUnsearched.
+	Unread []UnreadFile `json:"-"`
 }
 
 // AboutFiles says whether the terms were searched in the contents of files.

@@ -279,6 +279,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		if hidden[e.Offset] {
 			w.about.Hidden = append(w.about.Hidden, e.Offset)
 		}
+		if err := w.lists.addUnread(cut, &e); err != nil {
+			return err
+		}
 		w.learnMentions(cut, &e)
 		w.learnGuests(cut, &e)
 		if contents.Unshown(w.Settings.Adapter, &e) {

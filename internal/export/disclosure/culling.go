@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"slices"
 
 	"golang.org/x/mod/sumdb/tlog"
@@ -55,12 +56,14 @@ type listWriter struct {
 	rows  culling.Rows
 	files map[string]*file
 	out   map[string]*csv.Writer
+
+	unread []culling.UnreadFile // that have no row yet
 }
 
 func (c *Case) newListWriter() (*listWriter, error) {
 	l := &listWriter{rows: culling.Rows{Plan: c.Plan, Guard: render.Guard},
-		files: map[string]*file{}, out: map[string]*csv.Writer{}}
-	for _, name := range culling.Files {
+		files: map[string]*file{}, out: map[string]*csv.Writer{}, unread: c.Plan.Unread}
+	for _, name := range c.Plan.Lists() {
 		l.files[name] = c.file(name)
 		l.out[name] = csv.NewWriter(l.files[name])
 		l.out[name].UseCRLF = true
@@ -83,6 +86,17 @@ func (l *listWriter) add(cut compliance.Cut, e *event.Envelope, roomName string)
 	return l.out[name].Write(row)
 }
 
+// addUnread writes the rows for the unread files of a sealed or produced event. l may be nil.
+func (l *listWriter) addUnread(cut compliance.Cut, e *event.Envelope) error {
+	for ; l != nil && len(l.unread) > 0 && l.unread[0].Offset == e.Offset; l.unread = l.unread[1:] {
+		room, _ := cut.State().Room(e.Room)
+		if err := l.out[culling.FileUnsearched].Write(l.rows.OfUnread(&l.unread[0], e, room.Info.Name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // startLists begins the lists if the case has a plan.
 func (w *writing) startLists() (err error) {
 	if w.Plan == nil {
@@ -94,7 +108,7 @@ func (w *writing) startLists() (err error) {
 		if _, isMessage := event.MessageOf(e); isMessage {
 			room, _ = cut.State().Room(e.Room)
 		}
-		if err := w.lists.add(cut, e, room.Info.Name); err != nil {
+		if err := errors.Join(w.lists.add(cut, e, room.Info.Name), w.lists.addUnread(cut, e)); err != nil {
 			return err
 		}
 		return w.keepSealed(e, &room)
@@ -108,6 +122,9 @@ func (w *writing) endLists() error {
 	if w.Plan == nil {
 		return nil
 	}
+	if len(w.lists.unread) > 0 {
+		return fmt.Errorf("the export lacks event %d, which has a file that was not searched", w.lists.unread[0].Offset)
+	}
 	for _, room := range w.Withheld {
 		row := w.lists.rows.OfRoom(room, w.WithheldMessages(room))
 		if err := w.lists.out[culling.FilePrivilegeLog].Write(row); err != nil {
@@ -115,7 +132,7 @@ func (w *writing) endLists() error {
 		}
 	}
 	w.about.Culling, w.about.CulledLists = w.Plan, map[string]tlog.Hash{}
-	for _, name := range culling.Files {
+	for _, name := range w.Plan.Lists() {
 		out, file := w.lists.out[name], w.lists.files[name]
 		out.Flush()
 		if err := errors.Join(out.Error(), file.end()); err != nil {

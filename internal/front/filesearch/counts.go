@@ -42,6 +42,19 @@ var reasons = []struct {
 	{Unavailable, "not in this pool"},
 }
 
+// WhyUnsearched says for people why a search has not wholly looked into a file, or returns "" if it has.
+func WhyUnsearched(outcome event.FileOutcome) string {
+	if outcome == event.FileComplete {
+		return ""
+	}
+	for _, reason := range reasons {
+		if reason.outcome == outcome {
+			return reason.words
+		}
+	}
+	return string(outcome) // of a later version
+}
+
 // Reasons says why files are unsearched, as in "picture or scan: 2; waiting: 1".
 func (c Counts) Reasons() string {
 	var parts []string

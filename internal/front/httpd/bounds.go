@@ -15,9 +15,9 @@ import (
 
 // Limits of requests on all HTTP ports. The size of a body is limited by its route.
 const (
-	maxAddress = 64 << 10 // bytes of path and query
+	maxAddress = 256 << 10 // bytes of path and query, which can have a list of terms
 	maxHeaders = 64 << 10
-	maxHead    = 256 << 10 // of both: up to here a request is read, so that its refusal can name the limit
+	maxHead    = 384 << 10 // of both: up to here a request is read, so that its refusal can name the limit
 
 	bodySilence = 30 * time.Second // how long a body may stand still, and how far it may fall behind bodyPace
 	bodyPace    = 1024             // bytes a second

@@ -38,7 +38,9 @@ func TestBounds(t *testing.T) {
 		status int
 		says   string
 	}{
-		"a long query":               {head: "GET /?" + strings.Repeat("a", maxAddress) + " HTTP/1.1\r\nHost: x\r\n", status: 414, says: "65536"},
+		"a long query": {head: "GET /?" + strings.Repeat("a", maxAddress) +
+			" HTTP/1.1\r\nHost: x\r\n",
+			status: 414, says: "262144"},
 		"many headers":               {head: post + strings.Repeat("A: "+strings.Repeat("a", 1000)+"\r\n", 70), status: 431, says: "65536"},
 		"a compressed body":          {head: post + "Content-Encoding: GZip\r\nContent-Length: 1\r\n", pieces: 1, size: 1, status: 415, says: "gzip"},
 		"a body that stops":          {head: post + "Content-Length: 9\r\n", pieces: 1, size: 1, status: 408, says: "30s"},

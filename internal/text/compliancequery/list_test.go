@@ -20,7 +20,8 @@ func numbered(format string, count int) (terms []string) {
 func TestPastedLists(t *testing.T) {
 	for want, texts := range map[string][]string{
 		"heron|osprey": {"heron\nosprey", "\ufeffheron\r\n\r\n  osprey \r\n", "heron\rosprey", "heron\u2028osprey",
-			"- heron\n- osprey", "-heron\n-osprey", "•\theron\n•osprey", "\uf0b7\theron\no\tosprey", "* heron\n* osprey",
+			"- heron\n- osprey", "-heron\n-osprey",
+			"•\theron\n•osprey", "\uf0b7\theron\no\tosprey", "* heron\n* osprey",
 			"1. heron\n2) osprey", "1.heron\n2.osprey", "(a) heron\n(b) osprey", "1\theron\n2\tosprey",
 			"heron,\nosprey;", "heron\n---\nosprey\nheron",
 			"heron OR\nosprey", "heron\nOR osprey", "heron\nOR\nosprey", "heron, or\nosprey",

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"parley/internal/admin/adminapi"
@@ -88,7 +89,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	if q.Text == "" || q.After != 0 {
 		return nil
 	}
-	within, complete, err := d.FilesWithin(r.Context(), q, byOthers, texts)
+	within, complete, err := d.FilesWithin(r.Context(), q, byOthers, texts, desk.MaxFileMessages)
 	if err != nil {
 		return err
 	}
@@ -105,6 +106,14 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		w.Header().Set(OutcomesHeader, counts.Encode())
 		what = "left out: all or part of the contents of "
 		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
+		if WantsAllTexts(r) { // only then does the record say that the answer has names
+			unsearched, err := desk.Unsearched(within, q.InFiles)
+			if err != nil {
+				return err
+			}
+			why += nameFirstFiles(unsearched)
+		}
+		why += ". `parley message unsearched` lists such files"
 	}
 	number, files := strconv.Itoa(count), plain.Count(count, "file")
 	if !complete {
@@ -112,12 +121,29 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 	}
 	w.Header().Set(UnsearchedHeader, number)
 	if count > 0 {
-		w.Header().Add(adminapi.WarningHeader, what+files+why)
+		AddWarning(w, what+files+why)
 	} else if !complete {
 		w.Header().Add(adminapi.WarningHeader, "left out: perhaps unreadable files, which are counted only in the "+
 			"newest messages with files. To count all, choose a shorter period")
 	}
 	return q.InFiles.Err()
+}
+
+// nameFirstFiles names as many files as fit into a warning, each with its message as ROOM/ID.
+func nameFirstFiles(files []adminapi.UnsearchedFile) string {
+	const most, mostBytes = 10, 80
+	var names []string
+	for _, file := range files[:min(most, len(files))] {
+		place := plain.Truncate(cmp.Or(file.RoomName, string(file.Room)), mostBytes)
+		if file.MessageID != 0 {
+			place += "/" + strconv.FormatUint(file.MessageID, 10)
+		}
+		names = append(names, plain.Quote(plain.Truncate(file.Name, mostBytes))+" in "+plain.Quote(place))
+	}
+	if len(files) > most {
+		names = append(names, "and others")
+	}
+	return ": " + strings.Join(names, ", ")
 }
 
 // Desk returns the desk for one request, whose state is from before the request's record.

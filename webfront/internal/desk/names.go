@@ -13,9 +13,9 @@ import (
 // Compile returns the matcher of the compliance search for the Text and Match of a query. It refuses invalid ones.
 func (d *Desk) Compile(ctx context.Context, q event.Query) (*compliancequery.Query, error) {
 	var all *compliancequery.Names
-	if d.Names != nil && q.Text != "" {
+	if q.Text != "" {
 		var err error
-		if all, err = d.Names.UpTo(ctx, d.State, d.Log, d.Index); err != nil {
+		if all, err = d.mentionable(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -24,6 +24,23 @@ func (d *Desk) Compile(ctx context.Context, q event.Query) (*compliancequery.Que
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
 	return compiled, nil
+}
+
+// NewUsage begins to note which terms of a valid list its hits have.
+func (d *Desk) NewUsage(ctx context.Context, list compliancequery.List) (*compliancequery.Usage, error) {
+	all, err := d.mentionable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return compliancequery.NewUsage(list, all)
+}
+
+// mentionable returns nil if the desk looks for no names.
+func (d *Desk) mentionable(ctx context.Context) (*compliancequery.Names, error) {
+	if d.Names == nil {
+		return nil, nil
+	}
+	return d.Names.UpTo(ctx, d.State, d.Log, d.Index)
 }
 
 // earlierAccounts is a state that also knows the accounts that were removed or renamed before it was loaded.

@@ -16,6 +16,7 @@ import (
 var readWords = map[string]string{
 	"/messages":                     "Searched messages",
 	"/messages/page":                "Searched messages",
+	"/messages/unsearched":          "Listed the files that were not searched",
 	"/rooms/{room}/messages":        "Searched messages",
 	"/rooms/{room}/messages/remove": "Previewed a removal",
 	"/rooms/{room}/conversation":    "Read a conversation",

@@ -1,34 +1,92 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
+	"strconv"
 
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/filesearch"
 	"parley/internal/past/recipients"
 	"parley/log/event"
 )
 
-// maxFileMessages is how many messages a search reads to count their files.
-const maxFileMessages = 1000
+// MaxFileMessages is how many messages a search reads to count their files.
+const MaxFileMessages = 1000
 
-// FilesWithin returns the files within the rooms, people and period of a question, whatever its words. A file is there
-// once, even if several messages or versions have it. texts has the uploads that were never posted.
-func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText,
-) (within []SharedFile, complete bool, err error) {
+// FileWithin is a file with the first message that has it, or with its upload if it was never posted.
+type FileWithin struct {
+	SharedFile
+	room      event.RoomID
+	roomName  string
+	messageID uint64
+	by        event.Principal
+	at        string
+	offset    event.Offset
+}
+
+// FilesWithin returns the files within the rooms, people and period of a question, whatever its words, in the order of
+// the log. It reads about most messages, the newest ones. texts has the uploads that were never posted.
+func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText, most int,
+) (within []FileWithin, complete bool, err error) {
 	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms}
-	others, err := d.Matching(ctx, q, byOthers, texts)
+	uploads, err := d.Matching(ctx, q, byOthers, texts)
 	if err != nil {
 		return nil, false, err
 	}
-	withoutThreads := *d
-	withoutThreads.Threads, q.hasFile = nil, true
-	hits, err := withoutThreads.FindMessages(ctx, q, byOthers, maxFileMessages)
-	files := map[SharedFile]bool{}
-	for _, hit := range slices.Concat(hits.Page, others) {
-		for _, file := range hit.Files {
-			files[file] = true
+	files := map[SharedFile]FileWithin{}
+	add := func(hits []SearchHit) {
+		for i := range hits {
+			hit := &hits[i]
+			for _, file := range hit.Files {
+				files[file] = FileWithin{file, hit.Room, hit.RoomName, hit.ID, hit.By, hit.At, hit.Offset}
+			}
 		}
 	}
-	return slices.Collect(maps.Keys(files)), err == nil && hits.Total <= maxFileMessages, err
+	add(uploads)
+	withoutThreads := *d
+	withoutThreads.Threads, q.hasFile = nil, true
+	size := min(most, maxFilePage)
+	for read := 0; read < most && !complete; read += size {
+		hits, err := withoutThreads.FindMessages(ctx, q, byOthers, size)
+		if err != nil {
+			return nil, false, err
+		}
+		add(hits.Page)
+		complete = hits.Total <= size || len(hits.Page) < size
+		if !complete {
+			q.After = hits.Page[size-1].Offset
+		}
+	}
+	inOrder := func(a, b FileWithin) int { return cmp.Or(cmp.Compare(a.offset, b.offset), cmp.Compare(a.Name, b.Name)) }
+	return slices.SortedFunc(maps.Values(files), inOrder), complete, nil
+}
+
+// maxFilePage is how many messages with files are in memory at once.
+const maxFilePage = MaxCounted / 2
+
+// Unsearched returns those of some files that the pool has not wholly read.
+func Unsearched(within []FileWithin, in *filesearch.Search) ([]adminapi.UnsearchedFile, error) {
+	unsearched := []adminapi.UnsearchedFile{}
+	for i := range within {
+		f := &within[i]
+		if reason := filesearch.WhyUnsearched(in.Outcome(f.ID)); reason != "" {
+			unsearched = append(unsearched, adminapi.UnsearchedFile{Name: f.Name, File: f.ID, Size: f.Size,
+				Reason: reason, Room: f.room, RoomName: f.roomName, MessageID: f.messageID, By: f.by, At: f.at})
+		}
+	}
+	return unsearched, in.Err()
+}
+
+// UnsearchedRows returns some files for a CSV file. The first row is the head.
+func UnsearchedRows(files []adminapi.UnsearchedFile) [][]string {
+	rows := [][]string{{"Name", "Bytes", "Reason", "Posted (UTC)", "Address", "Room", "Room id", "Message", "File id"}}
+	for i := range files {
+		f := &files[i]
+		rows = append(rows, []string{f.Name, strconv.FormatUint(f.Size, 10), f.Reason, second(f.At), f.By.Address(),
+			f.RoomName, string(f.Room), idCell(f.MessageID), string(f.File)})
+	}
+	return rows
 }

@@ -111,7 +111,7 @@ const adminRoutesWithoutContent = `
 	/feeds/{feed}/resume POST; /feeds/{feed}/retire POST; /node/feeds/{feed}/files GET; /downloads/{download} GET;
 	/feeds/{feed}/release POST; /feeds/{feed}/deliveries GET; /locked-buckets GET; /activity GET;
 	/rooms/{room}/past GET; /rooms/{room}/readers GET; /groups GET POST; /groups/{group} GET PATCH DELETE; /holds GET;
-	/holds/{hold}/matter GET; /holds/{hold}/terms PUT; /holds/{hold}/marks POST;
+	/messages/unsearched GET; /holds/{hold}/matter GET; /holds/{hold}/terms PUT; /holds/{hold}/marks POST;
 	/holds/{hold} GET PUT DELETE; /keys GET POST; /leader POST; /jobs GET; /bots GET POST; /bots/{user} DELETE;
 	/bots/{user}/token POST; /log/records GET; /log/verify GET; /machines GET; /members POST; /members/{member} DELETE;
 	/members/{member}/demote POST; /members/{member}/drain POST DELETE; /members/{member}/promote POST;

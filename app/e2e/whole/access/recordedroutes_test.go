@@ -53,6 +53,9 @@ var recordedRoutes = []recordedRoute{
 		variants: "case_sensitive=true file_contents=true" + bySearch},
 	{route: "GET /messages/page", messages: true,
 		variants: "category={category} oldest_first=true after={posted} csv=true file_contents=true" + bySearch},
+	{route: "GET /messages/unsearched", variants: "room={name} category={category} hold={hold} csv=true" +
+		" user_uri={user} user_uri={user}&with_conversations=true user_uri={user}&with_rooms=true" +
+		" start_date={then} end_date={then}"},
 	{route: "GET /review/context", base: "item={item}", messages: true, variants: "item={item} around=0 around=1"},
 	{route: "GET /review/items", variants: "supervision=0 status=closed after={item} result_size=1 " +
 		"verdict=violation author={user} policy= since=2020-01-01T00:00:00Z until=2020-01-01T00:00:00Z csv=true"},

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -71,9 +72,9 @@ func TestCulledExport(t *testing.T) {
 	query := url.Values{"filter": {terms}, "around": {"1"}, "withhold_message": {withheld}}
 	count := pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?%s", query.Encode()))
 	checkContains(t, "the notes", count.Notes, "perigrine", "Deal/4")
-	count.Notes = ""
+	count.Notes, count.Unsearched = "", nil // the file may still wait to be read
 	want := adminapi.CaseCount{Messages: 2, Rooms: 1, People: 1, Hits: 2, Listed: 2, WithheldMessages: 3}
-	if count != want {
+	if !reflect.DeepEqual(count, want) {
 		t.Errorf("the count is %+v, want %+v", count, want)
 	}
 	if byName := pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?filter=Quill")); byName.Hits != 1 {

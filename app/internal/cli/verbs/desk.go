@@ -67,20 +67,30 @@ func desk() []Verb {
 		o.Field = field
 		return o
 	}
+	inRooms := Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}
+	inCategories := Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"}
 	return []Verb{
 		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
 			Long: "It lists the newest messages first, with or without --filter. Combine words and phrases with " +
 				"AND, OR, NOT, NEAR/5 and brackets, as in '(merger OR \"next year\") NOT lunch'. " +
 				"The audit log records which messages were shown.",
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
-				Help: "only messages with these words or phrases"},
+				Help: "only messages with these words or phrases; a list finds any of its lines"},
 				matchClause,
 				postedBy, withTheirConversations, WithRooms, AllTexts, FileContents, inHold, csv,
-				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
+				inRooms, inCategories,
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
 				id("after", "continue after the hit with this offset, which is the last column"), size),
 			Columns: []Column{{"AT", "at"}, {"ROOM", "room_name"}, {"ID", "message_id"}, {"BY", "by"}, {"TEXT", "text"},
 				{"EDIT-OF", "replaces"}, {"OFFSET", "offset"}}},
+		{Words: "message unsearched", Short: "List the files whose words a search can miss", Slow: true,
+			Method: http.MethodGet, Path: "/messages/unsearched", Right: roles.MessageRead,
+			Long: "These are the files that the pool has not wholly read, such as scans, ZIP files and documents " +
+				"with a password. `parley message file` fetches one.",
+			Options: query(postedBy, withTheirConversations, WithRooms, inHold, csv, inRooms, inCategories,
+				as(since, "start_date"), as(until, "end_date")),
+			Columns: []Column{{"AT", "at"}, {"ROOM", "room_name"}, {"ID", "message_id"}, {"BY", "by"},
+				{"NAME", "name"}, {"SIZE", "size"}, {"REASON", "reason"}, {"FILE", "file"}}},
 		ofRoom(Verb{Words: "message context", Short: "Show a part of a room's conversation, by default its end",
 			Long: "The table has the last version of each message. With --json each also has its earlier versions, its files, and who removed it.",
 			Options: query(id("id", "around the message with this id"), Option{Name: "file", Value: "ID", Help: "around the first message with this file"},

@@ -28,7 +28,7 @@ func matters() []Verb {
 			Long: "`parley case export --hold` produces the hits of the terms, their threads and the messages around " +
 				"them, and only lists the other messages. The hold keeps as much as before.",
 			Options: []Option{{Name: "filter", Field: "terms", Value: "TERMS", Required: true,
-				Help: `words and phrases as for 'parley message find'; "" to export all that the hold covers`}},
+				Help: `a query or a list as for 'parley message find'; "" to export all that the hold covers`}},
 			Done: "the terms of hold {hold} are set (event {offset})",
 		}, http.MethodPut, "terms", roles.HoldChange),
 		ofHold(Verb{Words: "hold mark", Short: "Mark messages that the exports of a legal hold produce or withhold",

@@ -51,6 +51,10 @@ type Request struct {
 	AsRead   AsRead        // needed with Withhold
 	Last     event.Offset  // the last event that the export can have
 
+	// Unread, unless nil, returns the files of a message that the pool has not wholly read, with Reason and the fields
+	// before it.
+	Unread func(*event.ChatMessage) []culling.UnreadFile
+
 	// Replacements has the texts that administrators have put in the place of messages, by the messages' offsets.
 	Replacements map[event.Offset]string
 }
@@ -88,6 +92,9 @@ type chooser struct {
 	rooms    map[event.RoomID]*room
 	named    []namedVersion
 	withheld *withheldContent
+
+	unread   []culling.UnreadFile
+	isUnread map[culling.UnreadFile]bool // as Request.Unread returns them
 }
 
 // namedVersion is a version of a message in Request.Withhold.
@@ -100,7 +107,8 @@ type namedVersion struct {
 // Plan makes the plan of an export. It produces the hits, their threads and the messages around them, each with all
 // versions. It withholds the named messages and their quotations, even if they are hits.
 func Plan(log Log, request Request) (Result, error) {
-	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{}}
+	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{},
+		isUnread: map[culling.UnreadFile]bool{}}
 	if err := c.readWithheld(); err != nil {
 		return Result{}, err
 	}
@@ -131,6 +139,7 @@ func Plan(log Log, request Request) (Result, error) {
 	if err := c.settleWithheld(plan); err != nil {
 		return Result{}, err
 	}
+	c.setUnread(plan)
 	if c.Terms != "" || len(plan.Withheld) > 0 {
 		c.Result.Plan = plan
 	}
@@ -252,7 +261,32 @@ func (c *chooser) add(e *event.Envelope) error {
 		r.hits = append(r.hits, m.ID)
 		c.Hits++
 	}
+	c.addUnread(e, &m)
 	return c.withholdIfQuoting(e)
+}
+
+// addUnread notes the unread files of a message that no earlier one has.
+func (c *chooser) addUnread(e *event.Envelope, m *event.ChatMessage) {
+	if c.Unread == nil {
+		return
+	}
+	for _, file := range c.Unread(m) {
+		if !c.isUnread[file] {
+			c.isUnread[file] = true
+			file.Offset, file.Room, file.MessageID, file.By, file.At = e.Offset, e.Room, m.ID, m.By, m.At
+			c.unread = append(c.unread, file)
+		}
+	}
+}
+
+// setUnread gives a plan the unread files, without the names and ids of the withheld ones.
+func (c *chooser) setUnread(plan *culling.Plan) {
+	for i := range c.unread {
+		if file := &c.unread[i]; plan.Fate(file.Offset) == culling.IsWithheld {
+			file.File, file.Name = "", ""
+		}
+	}
+	plan.SearchedFiles, plan.Unread, plan.UnreadFiles = c.Unread != nil, c.unread, len(c.unread)
 }
 
 // withholdIfQuoting takes a message of the scope that add has linked.

@@ -14,8 +14,8 @@ import (
 )
 
 var cullingParams = []core.Param{
-	{Name: "filter", Doc: "terms, as in the compliance search. The export produces the hits, their threads and the " +
-		"messages around them, and lists the other messages without their texts"},
+	{Name: "filter", Doc: "terms, as in the compliance search; a list has one on each line. The export produces " +
+		"the hits, their threads and the messages around them, and lists the other messages without their texts"},
 	{Name: "around", Kind: "integer", Doc: "with filter: how many messages on either side of a hit; default 10"},
 	{Name: "withhold_message", Many: true, Doc: "ROOM/ID=REASON: a message to leave out with its versions, files " +
 		"and quotations; privilege-log.csv has the reason"},
@@ -53,10 +53,15 @@ func (a *API) readCulling(w http.ResponseWriter, r *http.Request, q *adminapi.Ca
 		return nil
 	}
 	q.WithoutMatches = true // a match has words of its message
-	if q.Filter != "" {
-		q.Terms, err = a.compileCaseTerms(w, r, q.Filter)
+	if q.Filter == "" {
+		return nil
 	}
-	return err
+	terms, err := a.compileCaseTerms(w, r, v.Get("filter")) // not trimmed, so that its lines keep their numbers
+	if err != nil {
+		return err
+	}
+	q.Terms, q.Filter = terms, strings.Join(terms.list.Terms, " OR ")
+	return nil
 }
 
 // withheldMessage ends the room at the first /ID=, because both a room's name and a reason can contain / and =.

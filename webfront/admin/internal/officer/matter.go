@@ -53,9 +53,11 @@ func (a *API) setHoldTerms(w http.ResponseWriter, r *http.Request, o chat.Origin
 	}
 	cmd := &chatcmd.SetHoldTerms{Hold: a.holdName(r), Terms: strings.TrimSpace(*c.Terms)}
 	if cmd.Terms != "" {
-		if _, err := a.compileCaseTerms(w, r, cmd.Terms); err != nil {
+		terms, err := a.compileCaseTerms(w, r, *c.Terms)
+		if err != nil {
 			return objects.InField("terms", err)
 		}
+		cmd.Terms = strings.Join(terms.list.Terms, "\n")
 	}
 	return a.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, objects.TermsSet{Hold: cmd.Hold, Terms: cmd.Terms, Offset: out.Offset})

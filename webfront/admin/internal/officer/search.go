@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -24,22 +25,19 @@ func (a *API) searchRoutes() []core.Route {
 		Out: []desk.SearchHit{}, Handle: a.SearchingHold(a.findMessages),
 		Summary: "A page of the messages of all rooms that match, by the time of posting, with earlier versions; " +
 			"Parley-Total counts them from here on, up to 10001",
-		Params: []core.Param{
+		Params: slices.Concat([]core.Param{
 			{Name: core.SearchWords.Name,
-				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets; " +
-					"default: any message"},
+				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets, " +
+					"and a list that finds any of its lines; default: any message"},
 			{Name: "match_clause", Values: []string{"all", "or", "exact"}},
-			core.PostedBy, core.WithConversations, core.WithRooms,
-			{Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"},
-			{Name: "category", Many: true},
-			{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
+		}, searchScopeParams(), []core.Param{
 			{Name: "oldest_first", Kind: "boolean"},
 			id("after", "offset of the last hit of the page before"), size, core.AllTexts, core.SearchInHold,
 			core.FileContents,
 			{Name: "csv", Kind: "boolean", Doc: "answer with all hits, at most 10000, as a CSV file, " +
 				"whose cells no spreadsheet takes for formulas"},
-		},
-	}, {
+		}),
+	}, a.unsearchedRoute(), {
 		Method: "GET", Path: "/rooms/{room}/conversation", Right: roles.MessageRead, Recorded: true,
 		Out: []desk.Said{}, Handle: a.conversation,
 		Summary: "A part of a room in the order of posting, by default its end: each message with all versions, " +
@@ -57,28 +55,32 @@ func (a *API) searchRoutes() []core.Route {
 	}}
 }
 
-func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
-	d, v := a.Desk(), core.QueryOf(r)
-	d.Threads = a.ThreadIndex(r.Context())
-	when, n := v.Period("start_date", "end_date"), v.PageSize()
-	asCSV := v.Get("csv") == "true"
-	if asCSV {
-		n = desk.MaxCounted
+// searchScopeParams returns the parameters that readSearchScope reads.
+func searchScopeParams() []core.Param {
+	return []core.Param{
+		core.PostedBy, core.WithConversations, core.WithRooms,
+		{Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"},
+		{Name: "category", Many: true},
+		{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
 	}
-	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
-	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
-		From: when.Since, To: when.Until}
-	v.Fail(core.ReadOperators(w, r, &q.Query))
+}
+
+// readSearchScope adds the people, rooms and period of a request to a question. It returns the scope for the record,
+// and what others wrote to these people.
+func (a *API) readSearchScope(w http.ResponseWriter, r *http.Request, d *desk.Desk, q *desk.Question,
+) (scope event.Disclosure, byOthers recipients.Received, err error) {
+	v := core.QueryOf(r)
+	when := v.Period("start_date", "end_date")
+	q.From, q.To = when.Since, when.Until
 	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
 	var categories []event.CategoryID
 	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
-	v.Fail(core.CheckRange(0, q.After, d.State.Offset()))
 	if v.Err != nil {
-		return v.Err
+		return scope, nil, v.Err
 	}
 	people, err := a.SelectPeople(w, r, d.State, when)
 	if err != nil {
-		return err
+		return scope, nil, err
 	}
 	q.Authors = people.People
 	for room := range d.State.Rooms() {
@@ -86,18 +88,40 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 			q.Rooms = append(q.Rooms, room.ID)
 		}
 	}
-	scope := core.FilterScope(d.State, q.Query, "")
+	scope = core.FilterScope(d.State, q.Query, "")
 	scope.Rooms = slices.Clone(q.Rooms)
 	if len(categories) > 0 {
 		q.Rooms = append(q.Rooms, "") // so that an empty category is not all rooms
 	}
 	audience := core.Audience{State: d.State, People: people, Rooms: q.Rooms, Since: q.From, After: q.After}
-	byOthers, err := a.ByOthers(r, audience)
+	byOthers, err = a.ByOthers(r, audience)
 	if err != nil {
-		return err
+		return scope, nil, err
 	}
 	a.WarnOfImportedMessages(w, r, audience)
 	scope.Conversations = byOthers.Rooms()
+	return scope, byOthers, nil
+}
+
+func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
+	d, v := a.Desk(), core.QueryOf(r)
+	d.Threads = a.ThreadIndex(r.Context())
+	n := v.PageSize()
+	asCSV := v.Get("csv") == "true"
+	if asCSV {
+		n = desk.MaxCounted
+	}
+	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
+	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause")))}
+	v.Fail(core.ReadOperators(w, r, &q.Query))
+	v.Fail(core.CheckRange(0, q.After, d.State.Offset()))
+	if v.Err != nil {
+		return v.Err
+	}
+	scope, byOthers, err := a.readSearchScope(w, r, d, &q)
+	if err != nil {
+		return err
+	}
 	if q.InFiles, err = core.SearchFiles(r, d, q.Query, &scope); err != nil {
 		return err
 	}

@@ -1,0 +1,78 @@
+package officer
+
+import (
+	"math"
+	"net/http"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
+	"parley/internal/front/filesearch"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/core"
+	"parley/webfront/internal/desk"
+	"parley/webfront/internal/download"
+)
+
+func (a *API) unsearchedRoute() core.Route {
+	return core.Route{
+		Method: "GET", Path: "/messages/unsearched", Right: roles.MessageRead, Recorded: true,
+		Out: []adminapi.UnsearchedFile{}, Handle: a.SearchingHold(a.listUnsearched),
+		Summary: "All files of some people, rooms and period that the pool has not wholly read, so that a search " +
+			"can miss their words",
+		Params: append(searchScopeParams(), core.SearchInHold, core.Param{Name: "csv", Kind: "boolean",
+			Doc: "answer with a CSV file, whose cells no spreadsheet takes for formulas"}),
+	}
+}
+
+func (a *API) listUnsearched(w http.ResponseWriter, r *http.Request) error {
+	d, ctx := a.Desk(), r.Context()
+	if d.Files == nil {
+		return chat.Refuse(chat.CodeUnavailable, "this node has no list of files; ask another one")
+	}
+	var q desk.Question
+	scope, byOthers, err := a.readSearchScope(w, r, d, &q)
+	if err != nil {
+		return err
+	}
+	texts, err := a.OtherTexts(ctx, d, q.Rooms)
+	if err != nil {
+		return err
+	}
+	within, _, err := d.FilesWithin(ctx, q, byOthers, texts, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	outcomes, err := filesearch.New(ctx, d.Files, d.Log, filesearch.Query{AsOf: d.State.Offset()})
+	if err != nil {
+		return err
+	}
+	files, err := desk.Unsearched(within, outcomes)
+	if err != nil {
+		return err
+	}
+	if err := a.recordUnsearched(r, scope, files); err != nil {
+		return err
+	}
+	if r.URL.Query().Get("csv") == "true" {
+		return download.Table(w, "unsearched.csv", desk.UnsearchedRows(files))
+	}
+	return answer.JSON(w, http.StatusOK, files)
+}
+
+// recordUnsearched records the messages whose files the answer names, or only the scope if they are too many.
+func (a *API) recordUnsearched(r *http.Request, scope event.Disclosure, files []adminapi.UnsearchedFile) error {
+	scope.Details = true
+	if len(files) > desk.MaxCounted {
+		return a.RecordRead(r, scope)
+	}
+	var shown []event.Hit
+	for i := range files {
+		hit := event.Hit{Room: files[i].Room, MessageID: files[i].MessageID}
+		if hit.MessageID != 0 && (len(shown) == 0 || shown[len(shown)-1] != hit) {
+			shown = append(shown, hit)
+		}
+	}
+	return a.RecordListed(r, scope, shown)
+}
