@@ -176,7 +176,7 @@ func TestRecipientsAreCrosschecked(t *testing.T) {
 func TestSignatureCoversRecipients(t *testing.T) {
 	f := newFirm(t)
 	f.busyDay()
-	for format, selectedOnly := range map[string]bool{"parley-case/4": false, "parley-selection/4": true} {
+	for format, selectedOnly := range map[string]bool{`"kind": "export"`: false, `"kind": "selection"`: true} {
 		asked := compliance.Asked{First: 1, People: []string{"ann@firm.test"}, SelectedOnly: selectedOnly}
 		dir, key := f.ledger().exportAs(t, &eml.Kind, []event.FeedOption{byRecipients}, asked, f.Head())
 		r := f.verify(dir, key)

@@ -153,7 +153,7 @@ func (o *office) cover(kind *compliance.Kind, q compliance.Asked) (html string) 
 	l := newLedger(o.t, o.World, 0)
 	l.page = true
 	dir, key := l.exportAs(o.t, kind, nil, q, o.Head())
-	err := proof.WritePage(dir, key, func(name string, content io.Reader) error {
+	err := proof.WritePage(dir, key, poolSigner(o.t), func(name string, content io.Reader) error {
 		data, err := io.ReadAll(content)
 		if name == "index.html" {
 			html = string(data)

@@ -291,7 +291,7 @@ func TestTamperingWithACulledExport(t *testing.T) {
 
 		// The sender has no key.
 		expect("a message is moved to the list", findings(t, export(fewer).dir, x.key, proof.FileCheckpoint,
-			x.dir[proof.FileCheckpoint].Data), "was changed after the pool wrote the case")
+			x.dir[proof.FileCheckpoint].Data), "was changed after the pool wrote the export")
 		for name, file := range x.dir {
 			for _, text := range []string{"shown text", "advice", "falcon", "bob@"} {
 				altered := bytes.Replace(file.Data, []byte(text), bytes.ToUpper([]byte(text)), 1)
@@ -300,6 +300,22 @@ func TestTamperingWithACulledExport(t *testing.T) {
 				}
 			}
 			expect(name+" is dropped", findings(t, x.dir, x.key, name, nil), ": ")
+		}
+
+		for name, change := range map[string][2]string{
+			culling.FilePrivilegeLog: {"advice", "advise"}, culling.FileListed: {"bob@", "eve@"},
+		} {
+			for _, cutMark := range []string{"", "\ufeff"} {
+				content := bytes.TrimPrefix(x.dir[name].Data, []byte(cutMark))
+				before, _, _ := bytes.Cut(content, []byte(change[0]))
+				altered := bytes.Replace(content, []byte(change[0]), []byte(change[1]), 1)
+				found := findings(t, x.dir, x.key, name, altered)
+				expect("a letter is altered", found, fmt.Sprintf("line %d must be", 1+bytes.Count(before, []byte("\n"))))
+				expect("a letter is altered", found, change[1])
+				if strings.Contains(found, "probably") || strings.Contains(found, "byte order mark") {
+					t.Errorf("the verifier guesses a cause: %s", found)
+				}
+			}
 		}
 
 		// Even the pool cannot sign lists that differ from the events.
@@ -311,16 +327,16 @@ func TestTamperingWithACulledExport(t *testing.T) {
 			expect("a row is added", x.withList(name, slices.Concat(append(rows, rows[last])...)).findings(),
 				name+": has more rows")
 			otherAuthor := bytes.Replace(x.dir[name].Data, []byte("bob@"), []byte("eve@"), 1)
-			expect("an author is altered", x.withList(name, otherAuthor).findings(), name+": has the row")
+			expect("an author is altered", x.withList(name, otherAuthor).findings(), name+": does not say")
 			otherRoom := bytes.Replace(x.dir[name].Data, []byte(",Foyer,"), []byte(",Attic,"), 1)
-			expect("a room's name is altered", x.withList(name, otherRoom).findings(), name+": has the row")
+			expect("a room's name is altered", x.withList(name, otherRoom).findings(), name+": does not say")
 		}
 		expect("only the plan lists a message",
 			x.withProof(func(p *proof.Proof) { p.Case.Culling.Listed = fewer.Listed }).findings(), culling.FileListed)
 		expect("the plan is gone", x.withProof(func(p *proof.Proof) { p.Case.Culling = nil }).findings(),
 			proof.FileProof)
 		expect("the format is that of 0.6",
-			x.withProof(func(p *proof.Proof) { p.Format = strings.Replace(p.Format, "/6", "/5", 1) }).findings(),
+			x.withProof(func(p *proof.Proof) { p.Format = "parley-case/5" }).findings(),
 			proof.FileProof)
 		if selectedOnly {
 			x.drop(slices.IndexFunc(x.records(), func(r record) bool { return r.offset == f.listed[0] }))

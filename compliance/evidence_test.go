@@ -112,6 +112,12 @@ func signer(t *testing.T) (by note.Signer, public string) {
 	return by, public
 }
 
+func poolSigner(t *testing.T) note.Signer {
+	t.Helper()
+	by, _ := signer(t)
+	return by
+}
+
 // sign returns the checkpoint of the log, and the key for it.
 func (l *ledger) sign(t *testing.T) ([]byte, note.Verifier) {
 	t.Helper()

@@ -72,7 +72,7 @@ func TestExportByAuthorMarksHiddenMessages(t *testing.T) {
 			t.Errorf("RSMF does not mark the message: %s", day)
 		}
 		marks := 0
-		err := proof.WritePage(dir, key, func(_ string, content io.Reader) error {
+		err := proof.WritePage(dir, key, poolSigner(t), func(_ string, content io.Reader) error {
 			page, err := io.ReadAll(content)
 			marks += strings.Count(string(page), "Hidden from users")
 			return err

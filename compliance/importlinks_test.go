@@ -59,7 +59,7 @@ func TestRestoredRoomIsAnotherConversation(t *testing.T) {
 			t.Error("the restored room has no file of its own with the correction")
 		}
 		corrected := 0
-		err := proof.WritePage(dir, key, func(_ string, content io.Reader) error {
+		err := proof.WritePage(dir, key, poolSigner(t), func(_ string, content io.Reader) error {
 			page, err := io.ReadAll(content)
 			corrected += strings.Count(string(page), `class="entry old" id="m1"`)
 			return err

@@ -2,11 +2,16 @@ package compliance_test
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
+
+	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance"
 	"parley/compliance/csv"
@@ -77,6 +82,22 @@ func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 	}
 }
 
+// lossesSignatureOf07 gives an export a format of release 0.7, and returns the value of its line about losses.
+func lossesSignatureOf07(t *testing.T, dir fstest.MapFS) string {
+	t.Helper()
+	const format = "parley-case/4"
+	relabel(t, dir, format, "")
+	text := "parley-losses-listed\n" + format + "\n"
+	for _, content := range [][]byte{dir[proof.FileProof].Data, dir[proof.FileContext].Data, nil} {
+		sum := sha256.Sum256(content)
+		text += base64.StdEncoding.EncodeToString(sum[:]) + "\n"
+	}
+	signed, err := note.Sign(&note.Note{Text: text}, poolSigner(t))
+	noError(t, err)
+	_, value, _ := strings.Cut(string(signed), "— contoso.test ")
+	return value
+}
+
 // Release 0.5 wrote the same files, without that line, even if a later event recorded a loss in their period.
 func TestOnlyItsOwnSignatureRulesOutALoss(t *testing.T) {
 	f := newFirm(t)
@@ -85,10 +106,13 @@ func TestOnlyItsOwnSignatureRulesOutALoss(t *testing.T) {
 	l := saltedLedger(t, f.World, 0, 1)
 	l.commitIndex(t)
 	dir, key := l.exportPeriod(t, &csv.Kind, compliance.Asked{Until: early})
+	if v := verified(t, dir, key).Verdict(); v.Has(verdict.LossUnknown) {
+		t.Errorf("a new export needs no such line: %v", v.Gaps)
+	}
 	other, _ := l.exportPeriod(t, &csv.Kind, compliance.Asked{Until: later})
 	const start = "— contoso.test/losses "
-	without, own, _ := strings.Cut(string(dir[proof.FileCheckpoint].Data), start)
-	_, ofOther, _ := strings.Cut(string(other[proof.FileCheckpoint].Data), start)
+	own, ofOther := lossesSignatureOf07(t, dir), lossesSignatureOf07(t, other)
+	without := string(dir[proof.FileCheckpoint].Data)
 	_, ofCase, _ := strings.Cut(without, "— contoso.test/case ")
 	for name, line := range map[string]string{
 		"own": start + own, "none": "", "of another export": start + ofOther, "of the case": start + ofCase,
@@ -123,7 +147,7 @@ func TestSenderCannotStripALossThatWasRecordedLater(t *testing.T) {
 			stripped = slices.Concat(l.context(t, nil), labels)
 		}
 		found := findings(t, dir, key, proof.FileContext, stripped)
-		if !strings.Contains(found, "was changed after the pool wrote the case") {
+		if !strings.Contains(found, "was changed after the pool wrote the export") {
 			t.Errorf("only the selected events: %t: %q", q.SelectedOnly, found)
 		}
 	}

@@ -33,7 +33,7 @@ func withPage(t *testing.T, dir fstest.MapFS, key note.Verifier) (top fstest.Map
 			top[proof.PageDir+"/"+name] = f
 		}
 	}
-	if err := proof.WritePage(dir, key, func(name string, content io.Reader) error {
+	if err := proof.WritePage(dir, key, poolSigner(t), func(name string, content io.Reader) error {
 		b, err := io.ReadAll(content)
 		top[name], pages = &fstest.MapFile{Data: b}, pages+html.UnescapeString(string(b))
 		return err
@@ -93,6 +93,9 @@ func TestPageOfAPoolThatLies(t *testing.T) {
 	replace := func(f *fstest.MapFile, old, to string) { f.Data = bytes.ReplaceAll(f.Data, []byte(old), []byte(to)) }
 	honest := dir[proof.FileProof].Data
 	relabel(t, dir, "parley-case/4", "")
+	const coverSignature = proof.PageDir + "/" + proof.FileCoverSignature
+	refused("a case without a page", coverSignature+": the proof does not cover it")
+	delete(top, coverSignature)
 	refused("a case without a page", "index.html: the proof does not cover it")
 
 	dir[proof.FileProof].Data = honest

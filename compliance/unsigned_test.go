@@ -114,6 +114,8 @@ func TestUnsigned(t *testing.T) {
 			delete(u.MapFS, proof.FileTexts)
 		}, func(r *proof.Report) bool { return !r.Said.Compared }},
 		{"format", "of a feed", inCSV, key, func(u unsigned) { u.Format, u.Case = "parley-proof/2", nil }, nil},
+		{"kind", "another", inCSV, key, func(u unsigned) { u.Kind = proof.KindSelection }, nil},
+		{"features", "of another kind", set.dir, set.key, func(u unsigned) { u.Require("index") }, nil},
 		{"feed", "another", set.dir, set.key, func(u unsigned) { u.Feed = "g" }, nil},
 		{"feed", "another", inCSV, key, func(u unsigned) {
 			part := &u.Case.Parts[0]
@@ -224,7 +226,7 @@ func TestUnsigned(t *testing.T) {
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.without_policy_matches", "in an earlier format", inRooms, roomsKey,
-			func(u unsigned) { u.Case.WithoutMatches = true }, nil},
+			func(u unsigned) { u.Format, u.Case.WithoutMatches = "parley-case/4", true }, nil},
 		{"case.omitted_kinds", "denied", discreet, discreetKey, func(u unsigned) { u.Case.OmittedKinds = nil }, nil},
 		{"case.omitted_kinds", "with a kind that must be there", discreet, discreetKey,
 			func(u unsigned) { u.Case.OmittedKinds = append(u.Case.OmittedKinds, "message_imported") }, nil},
@@ -333,7 +335,7 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Losses = []verdict.Loss{{Noticed: true}} }, nil},
 		{"sure_until", "claimed", set.dir, set.key, func(u unsigned) { u.SureUntil = 1 },
 			func(r *proof.Report) bool { return r.SureUntil == 1 }},
-		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = "parley-page/1" }, nil},
+		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},
 		{"case.page", "of no format", inCSV, key, func(u unsigned) { u.Case.Page = "none" }, nil},
 		{"case.parts.first", "later", inCSV, key, func(u unsigned) { u.Case.Parts[0].First++ }, nil},
 		{"case.parts.last", "earlier", inCSV, key, func(u unsigned) { u.Case.Parts[0].Last-- }, nil},

@@ -189,7 +189,7 @@ func TestWithheldRoomsAreChecked(t *testing.T) {
 	for _, test := range []struct{ old, forged, finding string }{
 		{`"messages": 3`, `"messages": 2`, "says that 2 messages of room"},
 		{string(m.board), string(adaptertest.Empty), "missing"},
-		{"parley-case/4", "parley-case/2", "does not have the fields"},
+		{proof.Format, "parley-case/2", "does not have the fields"},
 	} {
 		asked := compliance.Asked{First: 1, Withhold: []string{"secret name"}}
 		dir, key := l.exportAs(t, &csv.Kind, nil, asked, m.Head())

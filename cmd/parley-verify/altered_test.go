@@ -30,7 +30,11 @@ func (s sample) withFlippedBit(name string, position int) fstest.MapFS {
 // This release no longer writes most of these formats, so only stored proofs show that their checks still work.
 func TestAlteredStoredProofsAreRefused(t *testing.T) {
 	const changesPerFile = 2
-	for _, s := range loadSamples(t) {
+	samples := loadSamples(t)
+	for kind := range proofsOfEachKind {
+		samples = append(samples, loadSample(t, "testdata/proof5/"+kind+".zip", "testdata/proof5/pool.vkey"))
+	}
+	for _, s := range samples {
 		if path.Ext(s.name) != ".zip" { // package compliance alters the proofs of feeds
 			continue
 		}

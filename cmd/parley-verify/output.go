@@ -92,9 +92,9 @@ func subjectOf(r *proof.Report) string {
 	case r.Wall != nil:
 		return "the report says what the events say"
 	case r.Supervision != nil:
-		return "the page and the CSV files say what the events say"
+		return "the lists and the CSV files say what the events say"
 	case r.Case != nil:
-		return fmt.Sprintf("case as %s, events %d to %d", r.Said.Adapter, r.First, r.Last)
+		return fmt.Sprintf("export as %s, events %d to %d", r.Said.Adapter, r.First, r.Last)
 	}
 	return fmt.Sprintf("feed %s, events %d to %d", plain.Line(r.Feed), r.First, r.Last)
 }

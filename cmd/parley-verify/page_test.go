@@ -70,8 +70,8 @@ func save(t *testing.T, name string, b []byte) string {
 
 func TestGoldenPage(t *testing.T) {
 	code, out, errs := verify("--complete", "--key", page1Key, page1)
-	if code != 0 || !strings.HasPrefix(out, "proven: case as csv") ||
-		!strings.Contains(out, "\nthe page says what the events say\n") {
+	if code != 0 || !strings.HasPrefix(out, "proven: export as csv") ||
+		!strings.Contains(out, "\nthe conversation pages say what the events say\n") {
 		t.Errorf("%d\n%s%s", code, out, errs)
 	}
 }

@@ -21,7 +21,7 @@ func why(reason string) string {
 	return fmt.Sprintf(": %q", reason)
 }
 
-// revealed says what the directory tells of events that are not in its files.
+// revealed says what the directory reveals about events that are not in its files.
 func revealed(r *proof.Report) string {
 	if r.IsIndexed() {
 		return "how many there were, and a few offsets and times, but no other room, person or text"
@@ -35,8 +35,8 @@ func revealed(r *proof.Report) string {
 	}
 	if r.Unsalted > 0 {
 		out += fmt.Sprintf(". %d events in this directory are from before format 0.3: "+
-			"they have names, topics and reasons as plain text, and hashes that confirm a guess of a message, "+
-			"also of an erased one", r.Unsalted)
+			"they have names, topics and reasons as plain text, and hashes that confirm a guess at a message, "+
+			"even an erased one", r.Unsalted)
 	}
 	return out
 }
@@ -55,11 +55,11 @@ func printRecord(w io.Writer, r *proof.Report, options proofcheck.Options) {
 		fmt.Fprintf(w, "messages imported by %s: %d\n", plain.Line(string(importer)), r.Said.Imported[importer])
 	}
 	if r.Case != nil && r.Case.Page != "" { // the page has the rest
-		fmt.Fprintln(w, "the page says what the events say")
+		fmt.Fprintln(w, "the conversation pages say what the events say")
 		fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), r.Said.Messages)
 		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n",
 			r.Said.Shared.Files, r.Said.Shared.Bytes)
-		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
+		fmt.Fprintf(w, "revealed about other events: %s\n", revealed(r))
 	} else if r.Wall == nil && r.Supervision == nil {
 		details(w, r)
 	}
@@ -172,7 +172,7 @@ func details(w io.Writer, r *proof.Report) {
 			"The files have them as they were delivered, but whether they are as posted cannot be shown\n", said.Lost)
 	}
 	if r.Case != nil || said.LeftOut.Events > 0 {
-		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
+		fmt.Fprintf(w, "revealed about other events: %s\n", revealed(r))
 	}
 	if len(r.Removals) == 0 && said.Erased+said.ErasedOthers+said.LostOthers == 0 {
 		fmt.Fprintln(w, "texts erased: these events record none")
@@ -190,7 +190,7 @@ func details(w io.Writer, r *proof.Report) {
 			what = p.Text()
 		}
 		if x.Sealed {
-			what += " but those that legal holds or a shortest retention may keep"
+			what += " but those that legal holds or a minimum retention may keep"
 		}
 		fmt.Fprintf(w, "texts erased: room %s, messages %s, by %s at %s (event %d)\n",
 			x.Room, what, x.By, x.At, x.Offset)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"archive/zip"
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/compliance/proof"
 	"parley/internal/testutil/released"
 )
 
@@ -59,6 +61,9 @@ func TestStoredProofsHaveEveryFormat(t *testing.T) {
 	}
 	for _, c := range storedZips {
 		stored = append(stored, formatsOfProof(t, "testdata/"+c.zip+".zip")...)
+	}
+	for kind := range proofsOfEachKind {
+		stored = append(stored, formatsOfProof(t, "testdata/proof5/"+kind+".zip")...)
 	}
 	known := formatsInFiles(t, os.DirFS("../../compliance/proof"), func(name string) bool {
 		return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
@@ -116,21 +121,21 @@ var storedZips = []struct {
 	zip, key string
 	want     []string
 }{
-	{"v0.3.0-case", "v0.3.0", []string{"proven: case as csv", "Nothing is missing from what was selected"}},
-	{"v0.3.0-selection", "v0.3.0", []string{"proven in part: case as csv"}},
-	{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: case as jsonl"}}, // RTF in each East Asian code page
-	{"page2", "page2", []string{"proven: case as csv", "or written by others in their direct conversations (1)",
+	{"v0.3.0-case", "v0.3.0", []string{"proven: export as csv", "Nothing is missing from what was selected"}},
+	{"v0.3.0-selection", "v0.3.0", []string{"proven in part: export as csv"}},
+	{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: export as jsonl"}}, // RTF in each East Asian code page
+	{"page2", "page2", []string{"proven: export as csv", "or written by others in their direct conversations (1)",
 		"messages by others: 3 in direct conversations", "Who was in the selected groups",
 		`selected group: "Traders", members at the export: 1`,
 		`An earlier owner of "ann@example.com" is not included`, "Which addresses belong to one person"}},
-	{"page2-selection", "page2", []string{"proven in part: case as csv", "gap: An earlier owner"}},
-	{"page3-rsmf", "page3", []string{"case as rsmf", "Which addresses belong to one person",
+	{"page2-selection", "page2", []string{"proven in part: export as csv", "gap: An earlier owner"}},
+	{"page3-rsmf", "page3", []string{"export as rsmf", "Which addresses belong to one person",
 		"withheld a room with 1 message", "messages imported by admin:root: 1"}},
-	{"page3-eml", "page3", []string{"case as eml", "14 received or read in rooms", "withheld a room with 1 message"}},
-	{"selection4", "selection4", []string{"proven: case as csv", "the server's index of its records is right",
+	{"page3-eml", "page3", []string{"export as eml", "14 received or read in rooms", "withheld a room with 1 message"}},
+	{"selection4", "selection4", []string{"proven: export as csv", "the server's index of its records is right",
 		"may lack the record of that search", "withheld a room with 4 messages"}},
-	{"case6", "case6", []string{"proven: case as csv", "Only listed: 4", "privilege-log.csv"}},
-	{"selection6", "case6", []string{"proven: case as rsmf", "Only listed: 4", "privilege-log.csv"}},
+	{"case6", "case6", []string{"proven: export as csv", "Only listed: 4", "privilege-log.csv"}},
+	{"selection6", "case6", []string{"proven: export as rsmf", "Only listed: 4", "privilege-log.csv"}},
 }
 
 func TestZipsOfReleases(t *testing.T) {
@@ -138,13 +143,35 @@ func TestZipsOfReleases(t *testing.T) {
 	for _, c := range storedZips {
 		code, out, errs := verify("--key", "testdata/"+c.key+".vkey", "testdata/"+c.zip+".zip")
 		words := strings.Join(strings.Fields(out), " ")
-		for _, want := range append(c.want, "the page says what the events say") {
+		for _, want := range append(c.want, "pages say what the events say") {
 			if code != 0 || !strings.Contains(words, want) {
 				t.Errorf("%s: exit code %d, want %q in\n%s%s", c.zip, code, want, out, errs)
 			}
 		}
 		if strings.HasSuffix(c.zip, "selection") && nothingMissing.MatchString(words) {
 			t.Errorf("%s cannot show that nothing is missing:\n%s", c.zip, out)
+		}
+	}
+}
+
+// proofsOfEachKind has the first words on the proofs in testdata/proof5, which internal/testutil/released/proofs.sh
+// wrote in the format parley-proof/5.
+var proofsOfEachKind = map[string]string{
+	"feed": "proven:", "export": "proven:", "selection": "proven:", "barrier": "proven:", "short_barrier": "proven:",
+	"supervision": "COMPLETE",
+}
+
+func TestStoredProofsOfEachKind(t *testing.T) {
+	for kind, want := range proofsOfEachKind {
+		name := "testdata/proof5/" + kind + ".zip"
+		code, out, errs := verify("--key", "testdata/proof5/pool.vkey", name)
+		if code != 0 || !strings.HasPrefix(out, want) {
+			t.Errorf("%s: exit code %d, want %q\n%s%s", kind, code, want, out, errs)
+		}
+		files := loadSample(t, name, "testdata/proof5/pool.vkey").files
+		statement := cmp.Or(files[proof.FileProof], files[proof.PageDir+"/"+proof.FileProof])
+		if p, err := proof.ParseProof(statement.Data); err != nil || p.Kind != proof.Kind(kind) {
+			t.Errorf("%s: %+v, %v", kind, p, err)
 		}
 	}
 }

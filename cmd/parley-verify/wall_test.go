@@ -23,8 +23,8 @@ func TestProofOfAWall(t *testing.T) {
 		{[]string{restored}, 0, `^proven in part: .*The remaining records show(?s:.*)\ngap: (?s:.*)` +
 			`\n\nHELD(?s:.*)\nNOT COVERED: from 2026-03-04 09:48`},
 		{[]string{"--complete", restored}, 1, `^wall: the pool was restored or recovered, and any events from 2026-03-04T09:48.* to 2026-03-04T10:48`},
-		{[]string{breached}, 1, `^entries: the wall did not hold; breaches: 1\n\nNOT HELD(?s:.*)room "Town hall": bea@contoso.test \(side B\) read the history, and it is frozen\n`},
-		{[]string{"--quiet", breached}, 1, `^entries: the wall did not hold; breaches: 1\n$`},
+		{[]string{breached}, 1, `^entries: the information barrier did not hold; breaches: 1\n\nNOT HELD(?s:.*)room "Town hall": bea@contoso.test \(side B\) read the history, and it is frozen\n`},
+		{[]string{"--quiet", breached}, 1, `^entries: the information barrier did not hold; breaches: 1\n$`},
 	} {
 		code, out, errs := verify(append([]string{"--key", "testdata/wall1.vkey"}, c.args...)...)
 		if code != c.code || !regexp.MustCompile(c.want).MatchString(out) {
@@ -35,7 +35,7 @@ func TestProofOfAWall(t *testing.T) {
 
 // The proof was requested with --since 2020-01-01, years before the wall was set.
 func TestPeriodThatBeginsBeforeTheWall(t *testing.T) {
-	const gap = "the wall was not in force from 2020-01-01"
+	const gap = "the barrier was not in force from 2020-01-01"
 	code, out, errs := verify("--key", "testdata/wall2-early.vkey", "testdata/wall2-early.zip")
 	if code != 0 || !regexp.MustCompile(`^proven in part: .*\ngap: .* not in force from 1 Jan 2020`).MatchString(out) {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)

@@ -27,6 +27,7 @@ func (v *verifier) archive() error {
 	if v.proof.Has(featureTexts) {
 		want[FileContext], want[FileTexts], want[FileTree] = true, true, v.vouched != nil
 	}
+	want[FileCoverSignature] = v.proof.Has(featureCover)
 	for _, name := range v.proof.featureFiles() {
 		want[name] = true
 	}
@@ -92,23 +93,15 @@ func (v *verifier) file(name string, sum []byte, size int64) (err error) {
 		return v.missing(name, err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	in := bufio.NewReader(f)
-	start, err := in.Peek(len(bom))
-	if err != nil && err != io.EOF {
-		return err
-	}
-	marked := string(start) == bom
-	h, r := sha256.New(), io.Reader(in)
+	h, r := sha256.New(), io.Reader(f)
 	if size != unknownSize {
-		r = io.LimitReader(in, size+1)
+		r = io.LimitReader(f, size+1)
 	}
 	n, err := io.Copy(h, r)
 	if err != nil {
 		return err
 	}
 	switch {
-	case marked && !bytes.Equal(h.Sum(nil), sum):
-		v.find(name, "was altered after it was written: it begins with a byte order mark, so a spreadsheet or an editor has probably saved it again")
 	case size != unknownSize && n > size:
 		v.find(name, "is longer than the %d bytes that were delivered", size)
 	case size != unknownSize && n < size:

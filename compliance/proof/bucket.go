@@ -62,7 +62,7 @@ func (v *verifier) folder(proofs []string, since []byte, keys []note.Verifier) e
 			last = nil
 			continue
 		case r.Case != nil:
-			v.find(name, "is a case, and not the proof of a feed")
+			v.find(name, "is an export, and not the proof of a feed")
 		case last == nil:
 		case r.Feed != last.report.Feed:
 			v.find(name, "is of the feed %s, and the proof before it of the feed %s", r.Feed, last.report.Feed)

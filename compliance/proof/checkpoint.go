@@ -81,7 +81,7 @@ func OpenCheckpoint(signed []byte, verifiers ...note.Verifier) (Checkpoint, erro
 	case isAmbiguousKey(err):
 		return Checkpoint{}, errors.New("the same public key was given twice; give a witness's own key")
 	case err != nil:
-		return Checkpoint{}, errors.New("this is not a signed checkpoint as `parley log checkpoint` prints it, or a program has changed its lines")
+		return Checkpoint{}, errors.New("this is not a signed checkpoint as `parley log checkpoint` prints it")
 	}
 	for _, v := range verifiers {
 		ok := false

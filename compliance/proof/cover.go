@@ -1,112 +1,160 @@
 package proof
 
-// This file gives the report of a barrier or a supervision its verdict, and the cover that prints it.
+// The cover of a proof is index.html, and for a report also report.txt. Its wording is free to change, so no verifier
+// demands the words that it would write itself. Instead the pool signs the cover's hashes and the result that it states.
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
 	"fmt"
-	"io"
+	"io/fs"
+	"maps"
 	"slices"
+	"strings"
 
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof/internal/page"
-	"parley/compliance/proof/internal/review"
-	"parley/compliance/proof/internal/wall"
 	"parley/internal/export/verdict"
-	"parley/internal/text/plain"
-	"parley/log/event"
 )
 
-const fileCover = "index.html"
+const (
+	fileCover = page.CoverFile
+	// FileCoverSignature is in the directory of a proof with featureCover.
+	FileCoverSignature = "cover"
+	// signsCover ends the name in the signature line of that file.
+	signsCover = "/cover"
+	// coverHeading is its first line, which no other text that the pool signs has.
+	coverHeading = "parley-cover"
 
-// understates reports whether the lost times that the text of a report names omit a part of a loss.
-func understates(reported []event.Period, losses []verdict.Loss) bool {
-	return slices.ContainsFunc(losses, func(loss verdict.Loss) bool {
-		return !slices.ContainsFunc(reported, func(named event.Period) bool {
-			return named.Since <= loss.Since && loss.Until <= named.Until
-		})
-	})
+	maxCoverSignature = 4 << 10
+)
+
+// coverFiles has the contents of the files of a cover, by name.
+type coverFiles map[string][]byte
+
+// coverStatement is what the pool signs about a cover.
+type coverStatement struct {
+	proof  string // the hash of the text that the signature of the export or report covers
+	result verdict.Result
+	hashes map[string]string // by the names of the files
 }
 
-// addCover adds the cover of a report to proof.json, with the losses that the cover names.
-func (p *Proof) addCover(r *Report) { p.Losses = r.losses }
+func hashText(content []byte) string {
+	sum := sha256.Sum256(content)
+	return base64.StdEncoding.EncodeToString(sum[:])
+}
 
-// signedReport returns what a verifier knows of a report before it reads the events.
-func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Report, error) {
-	r := &Report{Checkpoint: Checkpoint{Size: p.Size}, SureUntil: p.SureUntil}
-	if keys != nil {
-		for _, rotation := range keys.Rotations {
-			e, err := event.ParseHead(rotation.Offset, rotation.At, rotation.Event)
-			if err != nil {
-				return nil, fmt.Errorf("read the change of the key in event %d: %w", rotation.Offset, err)
-			}
-			if rotated, ok := e.Event.(*event.SigningKeyRotated); ok {
-				r.Rotations = append(r.Rotations, Rotated{SigningKeyRotated: *rotated})
-			}
+// sign returns the content of FileCoverSignature. signedText is the result of caseText.
+func (files coverFiles) sign(signedText []byte, result verdict.Result, by note.Signer) ([]byte, error) {
+	text := fmt.Appendf(nil, "%s\n%s\n%s\n", coverHeading, hashText(signedText), result)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		text = fmt.Appendf(text, "%s %s\n", hashText(files[name]), name)
+	}
+	return addSignature(slices.Concat(text, []byte("\n")), signsCover, text, by)
+}
+
+// openCoverSignature reads FileCoverSignature, if a key has signed all of it.
+func openCoverSignature(file []byte, by note.Verifier) (_ coverStatement, isSigned bool) {
+	text, line, _ := strings.Cut(string(file), "\n\n")
+	signature, hasName := strings.CutPrefix(line, "— "+by.Name()+signsCover+" ")
+	signature, hasEnd := strings.CutSuffix(signature, "\n")
+	rows := strings.Split(text, "\n")
+	if !hasName || !hasEnd || strings.ContainsAny(signature, "\r\n") || len(rows) < 3 || rows[0] != coverHeading ||
+		!isSignatureOf(signature, []byte(text+"\n"), by) {
+		return coverStatement{}, false
+	}
+	statement := coverStatement{proof: rows[1], result: verdict.Result(rows[2]), hashes: map[string]string{}}
+	for _, row := range rows[3:] {
+		sum, name, _ := strings.Cut(row, " ")
+		statement.hashes[name] = sum
+	}
+	return statement, true
+}
+
+// checkCover checks the cover in a directory against the pool's signature, and its result against that of the events.
+// own has the files as this version writes them.
+func (v *verifier) checkCover(dir fs.FS, own coverFiles, result verdict.Result) error {
+	where := FileCoverSignature
+	if v.top != nil {
+		where = PageDir + "/" + where
+	}
+	file, err := readSmall(v.dir, FileCoverSignature, maxCoverSignature)
+	if err != nil {
+		return v.missing(where, err)
+	}
+	statement, isSigned := openCoverSignature(file, v.chain[len(v.chain)-1])
+	if !isSigned {
+		v.find(where, "is not as the pool signed it")
+		return nil
+	}
+	switch {
+	case len(v.report.Findings) > 0: // the proof or its result may not be those that the pool signed
+	case statement.proof != hashText(v.signedText):
+		v.find(where, "belongs to another proof")
+	case statement.result != result:
+		v.find(fileCover, "states the result %q, but the result is %q", statement.result, result)
+	}
+	for _, name := range slices.Sorted(maps.Keys(own)) {
+		err = errors.Join(err, v.checkCoverFile(dir, name, statement.hashes[name], own[name]))
+	}
+	return err
+}
+
+func (v *verifier) checkCoverFile(dir fs.FS, name, signedHash string, own []byte) error {
+	content, err := readSmall(dir, name, int64(len(own))+maxReport)
+	if err != nil {
+		return v.missing(name, err)
+	}
+	if v.proof.Is(reportKinds...) {
+		content = lines(content)
+	}
+	switch {
+	case hashText(content) != signedHash && hashText(own) == signedHash:
+		v.find(name, "is not the file that the pool signed: %s", difference(content, own))
+	case name == FileReport && !slices.Equal(evidenceIn(content), evidenceIn(own)):
+		v.find(name, "does not say what the events say: %s", evidenceDifference(content, own))
+	case hashText(content) != signedHash:
+		v.find(name, "is not the file that the pool signed")
+	}
+	return nil
+}
+
+// isEvidence reports whether a line of report.txt is an item of a list or a figure. Their words never change.
+func isEvidence(line string) bool { return strings.HasPrefix(line, " ") }
+
+// evidenceIn returns what must follow from the events in report.txt: the outcome before the first colon, and the
+// indented lines.
+func evidenceIn(report []byte) []string {
+	outcome, _, _ := bytes.Cut(report, []byte(":"))
+	evidence := []string{string(outcome)}
+	for line := range strings.Lines(string(report)) {
+		if isEvidence(line) {
+			evidence = append(evidence, strings.TrimSuffix(line, "\n"))
 		}
 	}
-	r.noteSigner(by.Name(), by.KeyHash(), checkpoint)
-	return r, nil
+	return evidence
 }
 
-// knownLosses returns the losses for a report.
-func (v *verifier) knownLosses() []verdict.Loss {
-	if v.proof.statesLosses() {
-		return v.proof.Losses
+// evidenceDifference names the first line of a report whose evidence differs from the right one.
+func evidenceDifference(is, right []byte) string {
+	want := evidenceIn(right)
+	if !bytes.HasPrefix(is, []byte(want[0]+":")) {
+		return fmt.Sprintf("line 1 must begin with %q", want[0])
 	}
-	return v.losses.Losses
-}
-
-func (r *Report) setWall(p *Proof, report *wall.Report, losses []verdict.Loss) {
-	r.First, r.Last, r.From, r.To, r.Unsalted = report.First, report.Last, report.From, report.To, report.Unsalted
-	r.Wall = new(*p.Wall)
-	r.Wall.Held, r.Wall.Unsalted = report.Breaches == 0, report.Unsalted
-	r.WallReport, r.WallGaps, r.subject = string(report.Text), report.Gaps, report.Called
-	r.WallNotInForce, r.WallIndirect = report.NotInForce, report.IndirectToReview()
-	r.WallOmitsIndirect = !p.Has(featureIndirectAccess)
-	r.shortWall = p.Is(KindShortBarrier)
-	r.noteReportedLosses(losses, report.Gaps)
-}
-
-func (r *Report) setSupervision(report *review.Report, losses []verdict.Loss) {
-	r.From, r.To, r.subject = report.From, report.To, plain.Quote(report.Name)
-	r.Supervision = &SupervisionResult{Complete: report.Complete, Text: report.Text, Gaps: report.Gaps,
-		limits: report.Limits, violations: report.Violations, queuesFiles: report.QueuesFiles}
-	r.noteReportedLosses(losses, report.Lost)
-}
-
-func (r *Report) lossSentences() (out sentences) {
-	for _, loss := range r.losses {
-		out = append(out, loss.Gap().Text)
+	want = want[1:]
+	for i, line := range strings.Split(string(is), "\n") {
+		switch {
+		case !isEvidence(line):
+		case len(want) == 0:
+			return fmt.Sprintf("line %d must not be there: %s", i+1, excerpt(line, 0))
+		case line != want[0]:
+			return lineDifference(i+1, line, want[0])
+		default:
+			want = want[1:]
+		}
 	}
-	return out
-}
-
-// correctWall makes the text of a report with a cover agree with its verdict.
-func (r *Report) correctWall(p *Proof, report *wall.Report) {
-	if p.statesLosses() && understates(report.Gaps, r.losses) {
-		report.RestateLosses(r.lossSentences())
-		r.WallReport = string(report.Text)
-	}
-}
-
-// coverSupervision gives a report its cover, and makes its text agree with the verdict.
-func (r *Report) coverSupervision(report *review.Report) {
-	if understates(report.Lost, r.losses) {
-		report.RestateLosses(r.lossSentences())
-	}
-	report.PrintVerdict(r.coverVerdict(), bool(r.needs07))
-}
-
-func (r *Report) wallCover() []byte {
-	document := page.Document{Format: page.Format4, Kind: "Report on an information barrier",
-		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport, Needs07: bool(r.needs07)}
-	return document.HTML()
-}
-
-func coverFile(content []byte) review.File {
-	return review.File{Name: fileCover, Write: func(w io.Writer) error {
-		_, err := w.Write(content)
-		return err
-	}}
+	return "it lacks the line " + excerpt(want[0], 0)
 }

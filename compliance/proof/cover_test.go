@@ -2,6 +2,9 @@ package proof_test
 
 import (
 	"bytes"
+	"fmt"
+	"maps"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -59,5 +62,61 @@ func TestReportNamesALossOnce(t *testing.T) {
 		if v := b.verify(dir).Verdict(); len(v.Gaps) != 1 || !v.Has(verdict.Recovery) {
 			t.Errorf("gaps: %v", v.Gaps)
 		}
+	}
+}
+
+// Another version may word a cover in any way. It may not state another result, or list other facts.
+func TestCoverIsSignedAndNotCompared(t *testing.T) {
+	const page, text = "index.html", proof.FileReport
+	b := newBank(t)
+	b.quarter()
+	d, _ := reviewedDesk(t)
+	for _, c := range []struct {
+		pool                   *pool
+		dir                    fstest.MapFS
+		prose, outcome, listed string
+	}{
+		{b.pool, b.prove(deals, event.Period{}), "No room was readable", "HELD", "approved by admin:oscar"},
+		{d.pool, d.report(allTime), "That the operator was honest", "COMPLETE", "decided by nora"},
+	} {
+		result := c.pool.verify(c.dir).Verdict().Result
+		for _, change := range []struct {
+			file, old string
+			result    verdict.Result
+			finding   string
+		}{
+			{page, "How to check it", result, ""},
+			{text, c.prose, result, ""},
+			{page, "How to check it", verdict.NotProven, `index.html: states the result "not proven"`},
+			{text, c.outcome, result, "report.txt: does not say what the events say: line 1 must begin with"},
+			{text, c.listed, result, c.listed},
+		} {
+			dir := maps.Clone(c.dir)
+			dir[proof.FileCheckpoint] = new(fstest.MapFile)
+			c.pool.rewordCover(dir, change.file, change.old, "Better words", change.result)
+			found := c.pool.verify(dir).Findings
+			if (len(found) == 0) != (change.finding == "") || !strings.Contains(fmt.Sprint(found), change.finding) {
+				t.Errorf("%+v: %v", change, found)
+			}
+		}
+		for _, name := range []string{page, text} {
+			dir := maps.Clone(c.dir)
+			dir[name] = &fstest.MapFile{Data: bytes.Replace(dir[name].Data, []byte(c.prose), []byte("Not so"), 1)}
+			found := fmt.Sprint(c.pool.verify(dir).Findings)
+			if !strings.Contains(found, name+": is not the file that the pool signed: line ") {
+				t.Errorf("%s is altered without the key: %s", name, found)
+			}
+		}
+	}
+}
+
+func TestCoverOfAnotherProofIsRefused(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals())
+	earlier := b.prove(deals, event.Period{})
+	later := b.prove(deals, event.Period{Since: 1})
+	later[proof.FileCoverSignature] = earlier[proof.FileCoverSignature]
+	if found := fmt.Sprint(b.verify(later).Findings); !strings.Contains(found, "cover: belongs to another proof") {
+		t.Error(found)
 	}
 }

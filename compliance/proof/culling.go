@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"slices"
+	"strings"
 
 	"parley/compliance/proof/contents"
 	"parley/internal/export/culling"
@@ -50,11 +52,10 @@ func (v *verifier) hashLists(want map[string]bool) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.proof.Case.CulledLists)) {
 		want[name] = true
-		sum, before := v.proof.Case.CulledLists[name], len(v.report.Findings)
+		sum := v.proof.Case.CulledLists[name]
 		if err := v.file(name, sum[:], unknownSize); err != nil {
 			return err
 		}
-		v.hasAlteredList = v.hasAlteredList || len(v.report.Findings) > before
 	}
 	return nil
 }
@@ -71,24 +72,27 @@ func (c *comparison) openLists() (done func() error, err error) {
 		}
 		return err
 	}
-	if c.sieve == nil || c.show != nil || c.hasAlteredList {
+	if c.sieve == nil || c.show != nil {
 		return done, nil
 	}
 	c.lists = listReaders{}
 	for _, name := range culling.Files {
 		file, err := c.dir.Open(name)
+		if errors.Is(err, fs.ErrNotExist) { // hashLists has reported that
+			continue
+		}
 		if err != nil {
 			return nil, errors.Join(err, done())
 		}
 		files = append(files, file)
 		c.lists[name] = csv.NewReader(bufio.NewReaderSize(file, 1<<16))
-		c.lists[name].ReuseRecord = true
+		c.lists[name].ReuseRecord, c.lists[name].FieldsPerRecord = true, -1
 		c.expectRow(name, culling.FirstRow(name), false)
 	}
 	return done, nil
 }
 
-// expectRow reads the next row of a list. After the first difference, it does not read that list any further.
+// expectRow reads the next row of a list. After a row that is not the expected event's, it reads no further.
 func (c *comparison) expectRow(name string, want []string, withAnyRecipients bool) {
 	if c.lists[name] == nil {
 		return
@@ -99,13 +103,18 @@ func (c *comparison) expectRow(name string, want []string, withAnyRecipients boo
 	}
 	switch {
 	case err == io.EOF:
-		c.find(name, "lacks the row %.200q", want)
+		c.find(name, "lacks the row %s at its end", excerpt(strings.Join(want, ","), 0))
 	case err != nil:
-		c.find(name, "cannot be read: %v", err)
-	case !slices.Equal(got, want):
-		c.find(name, "has the row %.200q, where the events give %.200q", got, want)
-	default:
+		c.find(name, "%v; the row must be %s", err, excerpt(strings.Join(want, ","), 0))
+	case slices.Equal(got, want):
 		return
+	default:
+		line, _ := c.lists[name].FieldPos(0)
+		difference := lineDifference(line, strings.Join(got, ","), strings.Join(want, ","))
+		c.find(name, "does not say what the events say: %s", difference)
+		if len(got) == len(want) && got[len(got)-1] == want[len(want)-1] {
+			return
+		}
 	}
 	delete(c.lists, name)
 }
@@ -119,8 +128,11 @@ func (c *comparison) endLists() {
 		c.expectRow(culling.FilePrivilegeLog, culling.Rows{}.OfRoom(withheld.Room, withheld.Messages), false)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.lists)) {
-		if _, err := c.lists[name].Read(); err != io.EOF {
-			c.find(name, "has more rows than the events give")
+		if row, err := c.lists[name].Read(); err == nil {
+			line, _ := c.lists[name].FieldPos(0)
+			c.find(name, "has more rows than the events give: line %d is %s", line, excerpt(strings.Join(row, ","), 0))
+		} else if err != io.EOF {
+			c.find(name, "has more rows than the events give: %v", err)
 		}
 	}
 }

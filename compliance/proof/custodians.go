@@ -34,7 +34,8 @@ type Custodians struct {
 	Authors []event.Tenures `json:"authors,omitempty"`
 }
 
-// CaseGroup is a group whose members at the time of the export are among the people of a case.
+// CaseGroup is a group whose members are among the people of an export: those of its period, or without
+// featureGroupsOfPeriod those at the time of the export.
 type CaseGroup struct {
 	Name    string `json:"name"`
 	Members int    `json:"members"`
@@ -92,7 +93,7 @@ func (p *Proof) checkHidden() error {
 	next := p.First
 	for _, message := range p.Case.Hidden {
 		if message < next || message > p.Last {
-			return fmt.Errorf("%s: the hidden messages are not ascending events of the case", FileProof)
+			return fmt.Errorf("%s: the hidden messages are not ascending events of the export", FileProof)
 		}
 		next = message + 1
 	}

@@ -240,7 +240,7 @@ func (v *verifier) parts() {
 	}
 	for _, x := range c.Parts {
 		if x.Last < x.First {
-			v.find(FileProof, "a part of the case ends with event %d, before it begins with %d", x.Last, x.First)
+			v.find(FileProof, "a part of the export ends with event %d, before it begins with %d", x.Last, x.First)
 		}
 		part := &event.FeedReceipt{Feed: r.Feed, First: x.First, Last: x.Last, Name: x.Name, Bytes: x.Bytes, SHA256: x.SHA256[:]}
 		v.files = append(v.files, part)

@@ -46,9 +46,10 @@ const (
 	featureLinkedFiles    Feature = "linked_files"
 	featureIndex          Feature = "index"
 	featureLosses         Feature = "losses"
-	featureGuests         Feature = "guests"
+	featureCheckedAuthors Feature = "checked_authors"
 	featureRSMFJoins      Feature = "rsmf_joins"
 	featureCover          Feature = "cover"
+	featureGroupsOfPeriod Feature = "groups_of_period"
 	featureFindings       Feature = "barrier_findings"
 	featureIndirectAccess Feature = "indirect_access"
 )
@@ -82,8 +83,9 @@ var features = []featureRule{
 	{name: featureFindings, kinds: barrierKinds, always: barrierKinds},
 	{name: featureIndirectAccess, kinds: barrierKinds, always: barrierKinds},
 	{name: featureRSMFJoins, kinds: exportKinds, usedBy: (*Proof).hasRSMFWithJoins},
-	{name: featureGuests, kinds: exportKinds, always: exportKinds,
-		usedBy: func(p *Proof) bool { return p.Case != nil && len(p.Case.Guests) > 0 }},
+	{name: featureGroupsOfPeriod, kinds: exportKinds, usedBy: (*Proof).hasGroupsOfPeriod},
+	{name: featureCheckedAuthors, kinds: exportKinds, always: exportKinds},
+	exportFeature("guests", func(c *Case) bool { return len(c.Guests) > 0 }),
 	exportFeature("custodians", (*Case).hasCustodians),
 	exportFeature("received", (*Case).hasReceived),
 	exportFeature("withheld_rooms", func(c *Case) bool { return len(c.Withheld) > 0 }),
@@ -114,6 +116,10 @@ func (p *Proof) hasPagesWithSignedCover() bool {
 
 func (p *Proof) hasRSMFWithJoins() bool {
 	return p.Format == Format && p.Case != nil && p.Adapter == contents.RSMF
+}
+
+func (p *Proof) hasGroupsOfPeriod() bool {
+	return p.Format == Format && p.Case != nil && len(p.Case.Groups) > 0
 }
 
 func ruleOf(name Feature) (rule featureRule, isKnown bool) {

@@ -47,7 +47,7 @@ func (r *Report) gaps() (l gapList) {
 		l.limit(verdict.TimeNotCovered,
 			fmt.Sprintf("The barrier was not in force from %s to %s.",
 				verdict.Moment(p.Since), verdict.Moment(p.Until)),
-			fmt.Sprintf("the wall was not in force from %s to %s, which is a part of the requested period",
+			fmt.Sprintf("the barrier was not in force from %s to %s, which is a part of the requested period",
 				p.Since, p.Until))
 	}
 	if until := r.periodEnd(); r.SureUntil != 0 && (until == 0 || until >= r.SureUntil) {
@@ -121,7 +121,7 @@ func (l *gapList) addUndelivered(r *Report) {
 			"the feed has files=true, but its kinds leave out file_uploaded")
 	l.limitCount(verdict.MissingFiles, said.Shared.Unselected, "Attachments that this older kind of export lacks",
 		"it lacks the contents of %d files that its messages link to: "+
-			"before format 0.3 a case has only those whose uploads it selects")
+			"before format 0.3 an export has only those whose uploads it selects")
 	l.limitCount(verdict.MissingFiles, said.Addressed.Missing, "Attachments that the server no longer had",
 		"it lacks %d attachments, whose contents the pool did not have")
 	l.limitCount(verdict.RefusedMail, len(r.Refused), "Mails that the archive lacks, because its server refused them",
@@ -169,8 +169,6 @@ func (l *gapList) addOmitted(r *Report) {
 	}
 }
 
-const searchesBeyond = "Searches whose words are withheld because they covered other rooms"
-
 func (l *gapList) addOmittedFromCase(r *Report) {
 	c, said := r.Case, &r.Said
 	for _, withheld := range c.Withheld {
@@ -178,7 +176,10 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 			"(room %s).", plain.Count(withheld.Messages, "message"), withheld.Room))
 	}
 	l.listCount(verdict.Withheld, said.WithheldOutside, "Other records withheld because they can quote such a room")
-	l.listCount(verdict.Withheld, said.Withheld, searchesBeyond)
+	if said.Withheld > 0 { // lawyers take "withheld content" for privilege
+		*l = append(*l, verdict.Gap{Kind: verdict.Withheld, Name: "omitted search words",
+			Text: fmt.Sprintf("Searches whose words are withheld because they covered other rooms: %d.", said.Withheld)})
+	}
 	if c.Later != nil {
 		l.listCount(verdict.LeftOut, c.Later.Messages,
 			"Messages of this period omitted because they were imported later")

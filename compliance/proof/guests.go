@@ -1,7 +1,7 @@
 package proof
 
 import (
-	"crypto/sha256"
+	"bytes"
 
 	"parley/internal/export/guestlist"
 	"parley/log/event"
@@ -13,14 +13,24 @@ func (v *verifier) checkGuestFile(want map[string]bool) error {
 		return nil
 	}
 	want[guestlist.File] = true
-	sum := sha256.Sum256(guestlist.Of(v.proof.Case.Guests).CSV())
-	return v.file(guestlist.File, sum[:], unknownSize)
+	right := guestlist.Of(v.proof.Case.Guests).CSV()
+	content, err := readSmall(v.dir, guestlist.File, int64(len(right))+maxReport)
+	if err != nil {
+		return v.missing(guestlist.File, err)
+	}
+	if !bytes.Equal(content, right) {
+		v.find(guestlist.File, "is not the list in %s: %s", FileProof, difference(content, right))
+		return nil
+	}
+	v.report.Files++
+	v.report.Bytes += uint64(len(content))
+	return nil
 }
 
 // checkGuestAuthor compares the list of guests with what the events say about the author of a selected message. A
 // selection lacks those events, and an export of an earlier release has no list.
 func (c *comparison) checkGuestAuthor(e *event.Head) {
-	if c.vouched != nil || c.show != nil || !c.proof.Has(featureGuests) || e.Kind() != event.KindPosted {
+	if c.vouched != nil || c.show != nil || !c.proof.Has(featureCheckedAuthors) || e.Kind() != event.KindPosted {
 		return
 	}
 	if c.guests == nil {

@@ -106,7 +106,7 @@ func newIndexCheck(p *Proof, in io.Reader) (*indexCheck, error) {
 	case c.Version > index.Version:
 		return nil, fmt.Errorf("has an index of version %d: %w", c.Version, ErrTooOld)
 	case c.Version != index.Version || c.Marker <= p.Last || c.Marker >= x.commit.Offset:
-		return nil, fmt.Errorf("the index of event %d does not go beyond event %d, where the case ends",
+		return nil, fmt.Errorf("the index of event %d does not go beyond event %d, where the export ends",
 			x.commit.Offset, p.Last)
 	}
 	x.cut = contents.NewCut(CaseName, p.First, p.Last, p.settings(), x.scene)
@@ -140,7 +140,7 @@ func (x *indexCheck) follow(e *event.Head, hasPath bool, counts *Selection) (isO
 		case n.Offset == e.Offset:
 			x.err = fmt.Errorf("has event %d, which the file %s has too", n.Offset, FileEntries)
 		case x.cut.Wants(n):
-			x.err = fmt.Errorf("the case lacks event %d (%s), which it selects", n.Offset, n.Kind())
+			x.err = fmt.Errorf("the export lacks event %d (%s), which it selects", n.Offset, n.Kind())
 		}
 	}
 	if e.Offset == x.commit.Offset {

@@ -25,7 +25,8 @@ var (
 	exportOf05 = with(exportOf04, FeatureRecipients, "received", "withheld_rooms", "files_of_other_rooms",
 		"restored_rooms", "hidden_messages")
 	exportOf06 = with(exportOf05, featureRSMFJoins, "without_policy_matches")
-	exportOf07 = with(exportOf06, featureGuests, "culling", "omitted_kinds", "sealed_purges", "mentioned")
+	exportOf07 = with(exportOf06, featureCheckedAuthors, "guests", "culling", "omitted_kinds",
+		"sealed_purges", "mentioned")
 
 	pagesOf04 = []string{page.Format, page.Format2}
 	pagesOf06 = []string{page.Format, page.Format2, page.Format3, page.Format4}

@@ -11,12 +11,12 @@ import (
 // checkOmitted returns an error if a case leaves out what it may not, or names events outside its range.
 func (p *Proof) checkOmitted() error {
 	if i := slices.IndexFunc(p.Case.OmittedKinds, mustBeSelected); i >= 0 {
-		return fmt.Errorf("%s: no case may leave out the events of the kind %s", FileProof, p.Case.OmittedKinds[i])
+		return fmt.Errorf("%s: no export may leave out the events of the kind %s", FileProof, p.Case.OmittedKinds[i])
 	}
 	before := p.First - 1
 	for _, purge := range p.Case.SealedPurges {
 		if purge <= before || purge > p.Last {
-			return fmt.Errorf("%s: the sealed purges are not ascending events of the case", FileProof)
+			return fmt.Errorf("%s: the sealed purges are not ascending events of the export", FileProof)
 		}
 		before = purge
 	}
@@ -36,7 +36,7 @@ func (p *Proof) checkMentioned() error {
 		return name.First < p.First || name.Last < name.First || name.Last > p.Last
 	}
 	if slices.ContainsFunc(p.Case.Mentioned, isOutside) {
-		return fmt.Errorf("%s: a mentioned person belongs to no events of the case", FileProof)
+		return fmt.Errorf("%s: a mentioned person belongs to no events of the export", FileProof)
 	}
 	return nil
 }

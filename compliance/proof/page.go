@@ -22,7 +22,8 @@ import (
 )
 
 // A case with a page has the directory of its proof in PageDir. Beside it are the page, and the shared files under their names.
-// Both follow from the proven events alone, so the verifier draws the page again and compares the bytes.
+// Both follow from the proven events alone, so the verifier draws the page again and compares the bytes. Only a cover
+// with featureCover is signed instead.
 const (
 	PageFormat = page.Format5 // the Case.Page of new cases
 	PageDir    = "proof"
@@ -30,16 +31,17 @@ const (
 
 var pageFormats = []string{page.Format, page.Format2, page.Format3, page.Format4, page.Format5}
 
-// WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
-// files are among them, so SharedDir does not belong into PageDir.
-func WritePage(dir fs.FS, key note.Verifier, out func(name string, content io.Reader) error) error {
+// WritePage checks the directory of an export whose Page is set, and calls out with each file that belongs beside
+// PageDir. The shared files are among them, so SharedDir does not belong into PageDir. The last file is
+// FileCoverSignature within PageDir. signer has signed the export, and key is its public key.
+func WritePage(dir fs.FS, key note.Verifier, signer note.Signer, out func(name string, content io.Reader) error) error {
 	v := newVerifier(dir)
-	v.out = out
+	v.out, v.signer = out, signer
 	if err := v.run(nil, []note.Verifier{key}); err != nil {
 		return err
 	}
 	if f := v.report.Findings; len(f) > 0 {
-		return fmt.Errorf("the case does not pass its own check: %s", f[0])
+		return fmt.Errorf("the export does not pass its own check: %s", f[0])
 	}
 	return nil
 }
@@ -75,11 +77,12 @@ type paging struct {
 }
 
 // newPaging returns the page of a case, in the format that the case names.
-func newPaging(about *Case, scene *contents.Scene) *paging {
+func newPaging(p *Proof, scene *contents.Scene) *paging {
+	about := p.Case
 	if about.Page != page.Format {
 		book := page.NewWithAuthors(about.Page, about.Authors)
 		book.Restored, book.Hidden = about.Restored, about.Hidden
-		book.Mentioned = mentioned.NamesOf(about.Mentioned)
+		book.Mentioned, book.HasSignedCover = mentioned.NamesOf(about.Mentioned), p.Has(featureCover)
 		return &paging{Book: book, scene: scene.Room}
 	}
 	return &paging{Book: page.New(), scene: scene.Room}
@@ -88,7 +91,7 @@ func newPaging(about *Case, scene *contents.Scene) *paging {
 // beside checks or writes what is beside PageDir.
 func (v *verifier) beside() error {
 	if v.out != nil {
-		return v.draw(func(name string, b []byte) error { return v.out(name, bytes.NewReader(b)) }, v.copyShared)
+		return v.draw(v.writePage, v.copyShared)
 	}
 	there := map[string]string{} // by their composed names, because macOS decomposes them
 	if err := fs.WalkDir(v.top, ".", func(name string, d fs.DirEntry, err error) error {
@@ -112,7 +115,7 @@ func (v *verifier) beside() error {
 		return cmp.Or(there[name], name)
 	}
 	if v.paging != nil {
-		if err := v.draw(func(name string, b []byte) error { return v.samePage(take(name), b) },
+		if err := v.draw(func(name string, b []byte) error { return v.checkPage(take(name), b) },
 			func(name string, f upload) error { return v.sameContent(v.top, take(name), f) }); err != nil {
 			return err
 		}
@@ -174,8 +177,12 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	}
 	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
 	facts.FilesLacking -= about.FilesElsewhere
-	facts.Verdict, facts.Needs06 = r.coverVerdict(), p.needs06
-	facts.Needs07 = bool(r.needs07)
+	facts.Needs06, facts.Needs07 = p.needs06, bool(r.needs07)
+	if p.HasSignedCover {
+		facts.Verdict = r.genuineVerdict()
+	} else {
+		facts.Verdict = oldCover{r}.verdict()
+	}
 	facts.Culled = page.Culled{Plan: about.Culling, ListedMessages: said.Listed,
 		WithheldMessages: said.WithheldMessages}
 	return p.End(&facts)
@@ -207,9 +214,24 @@ func (v *verifier) copyShared(name string, f upload) error {
 	return errors.Join(v.out(name, in), in.Close())
 }
 
-// samePage compares a page with what it must be.
-func (v *verifier) samePage(name string, want []byte) error {
-	const quoted = 60 // bytes in a finding
+// writePage passes a page on, and after the cover its signature.
+func (v *verifier) writePage(name string, content []byte) error {
+	if err := v.out(name, bytes.NewReader(content)); err != nil || name != fileCover || !v.proof.Has(featureCover) {
+		return err
+	}
+	signature, err := coverFiles{name: content}.sign(v.signedText, v.report.genuineVerdict().Result, v.signer)
+	if err != nil {
+		return err
+	}
+	return v.out(PageDir+"/"+FileCoverSignature, bytes.NewReader(signature))
+}
+
+// checkPage compares a page with what it must be. want is the page as this version draws it.
+func (v *verifier) checkPage(name string, want []byte) error {
+	if name == fileCover && v.proof.Has(featureCover) {
+		return v.checkCover(v.top, coverFiles{name: want}, v.report.genuineVerdict().Result)
+	}
+	const quoted = 1 << 10 // bytes beyond the right end, for the finding
 	f, err := v.top.Open(name)
 	if err != nil {
 		return v.missing(name, err)
@@ -218,12 +240,6 @@ func (v *verifier) samePage(name string, want []byte) error {
 	if err := errors.Join(err, f.Close()); err != nil || bytes.Equal(got, want) {
 		return err
 	}
-	n := 0
-	for n < len(got) && n < len(want) && got[n] == want[n] {
-		n++
-	}
-	from := n - min(n, quoted/3)
-	quote := func(b []byte) string { return strings.ToValidUTF8(string(b[from:min(len(b), from+quoted)]), "") }
-	v.find(name, "is not the page that the proven events give: line %d has %q in place of %q", 1+bytes.Count(want[:n], []byte("\n")), quote(got), quote(want))
+	v.find(name, "is not the page that the proven events give: %s", difference(got, want))
 	return nil
 }

@@ -240,7 +240,7 @@ func ParseProof(b []byte) (*Proof, error) {
 		return nil, fmt.Errorf("%s was changed after it was written", FileProof)
 	}
 	if p.Case != nil && (p.Feed != CaseName || !slices.Contains(CaseAdapters, p.Adapter)) {
-		return nil, fmt.Errorf("%s names the feed %q and the format %q; a case has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
+		return nil, fmt.Errorf("%s names the feed %q and the format %q; an export has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
 	}
 	if p.Case != nil {
 		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden(),
@@ -255,7 +255,7 @@ func ParseProof(b []byte) (*Proof, error) {
 		}
 	}
 	if p.Case != nil && !p.IsSelection() && uint64(p.End) != min(uint64(p.Last)+1, uint64(p.Size)) {
-		return nil, fmt.Errorf("%s: the events must end with event %d, the one after the last event of the case, but end with event %d", FileProof, min(uint64(p.Last)+1, uint64(p.Size)), p.End)
+		return nil, fmt.Errorf("%s: the events must end with event %d, the one after the last event of the export, but end with event %d", FileProof, min(uint64(p.Last)+1, uint64(p.Size)), p.End)
 	}
 	if p.First < 1 || p.Last < p.First || p.End < p.Last || p.End == p.Last && !isCase && !isReport ||
 		p.Size < 0 || uint64(p.End) > uint64(p.Size) {

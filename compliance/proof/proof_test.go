@@ -626,8 +626,12 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	sum := sha256.Sum256(examples[1][1])
-	signed := fmt.Sprintf("public key    %s\n\nsigned lines  parley-case/1\n              %s\n              %s\n\nsignature     %s", public,
-		base64.StdEncoding.EncodeToString(sum[:]), base64.StdEncoding.EncodeToString(ofContext.Sum(nil)), line)
+	signedLines := []string{proof.Format}
+	for _, sum := range [][]byte{sum[:], ofContext.Sum(nil), proof.NewContextHash().Sum(nil)} {
+		signedLines = append(signedLines, base64.StdEncoding.EncodeToString(sum))
+	}
+	signed := fmt.Sprintf("public key    %s\n\nsigned lines  %s\n\nsignature     %s",
+		public, strings.Join(signedLines, "\n              "), line)
 	if !strings.Contains(string(page), "\n```\n"+signed+"```\n") {
 		t.Errorf("the page does not have this signature of its example:\n%s", signed)
 	}

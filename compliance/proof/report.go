@@ -70,6 +70,9 @@ type Report struct {
 
 	vouchesForErasures bool // a selection says who erased its messages
 
+	hasSignedCover    bool
+	hasGroupsOfPeriod bool // the groups of an export stand for all who were members in its period
+
 	needs07 needs07
 }
 
@@ -137,7 +140,7 @@ func (f Finding) String() string { return f.Where + ": " + f.What }
 // Findings that callers can tell from others.
 const (
 	uncovered   = "the proof does not cover it"
-	onlyPageDir = "is missing: this is only the folder " + PageDir + " of a case. " +
+	onlyPageDir = "is missing: this is only the folder " + PageDir + " of an export. " +
 		"Give the zip file, or the folder that has this one"
 	notContinued = "does not prove that the checkpoint continues the earlier one"
 )

@@ -150,7 +150,7 @@ func (v *verifier) said() (err error) {
 		c.shared.other(e)
 	}
 	if r.Case != nil && r.Case.Page != "" {
-		v.paging = newPaging(r.Case, c.scene)
+		v.paging = newPaging(v.proof, c.scene)
 	}
 	r.Said.Unsigned = v.proof.Adapter != ""
 	if err := c.walk(); errors.Is(err, errFound) {
@@ -349,7 +349,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	}
 	wanted := c.files.Wants(e)
 	if !wanted && c.vouched != nil {
-		return c.stop(FileEntries, "has event %d, which the case does not select", e.Offset)
+		return c.stop(FileEntries, "has event %d, which the export does not select", e.Offset)
 	}
 	c.countWithheld(e)
 	if err := c.reception.check(e, wanted || c.files.Withholds(e), &c.files.Selection); err != nil {

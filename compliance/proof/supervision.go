@@ -116,12 +116,18 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	if report.Complete != v.proof.Supervision.Complete {
 		v.find(FileProof, "does not say what the events say")
 	}
+	names := append([]string{FileProof, FileCheckpoint, FileKeys}, v.proof.signedFiles()...)
 	if v.proof.statesLosses() {
 		result := *v.report
 		result.setSupervision(report, v.knownLosses())
-		result.coverSupervision(report)
+		result.coverSupervision(v.proof, report)
+		if v.proof.Has(featureCover) {
+			names = append(names, fileCover, FileReport, FileCoverSignature)
+			if err := v.checkCover(v.dir, supervisionCover(report), result.genuineVerdict().Result); err != nil {
+				return err
+			}
+		}
 	}
-	names := append([]string{FileProof, FileCheckpoint, FileKeys}, v.proof.signedFiles()...)
 	for _, file := range report.Files {
 		names = append(names, file.Name)
 		if err := v.compareFile(file); err != nil {
@@ -138,20 +144,8 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	return nil
 }
 
-// compareFile reports a file that differs from the right one in more than its line ends.
-func (v *verifier) compareFile(file review.File) error {
-	var written bytes.Buffer
-	if err := file.Write(&written); err != nil {
-		return err
-	}
-	said, err := readSmall(v.dir, file.Name, int64(written.Len())+maxReport)
-	if err != nil {
-		return v.missing(file.Name, err)
-	}
-	if is, right := lines(said), lines(written.Bytes()); !bytes.Equal(is, right) {
-		v.find(file.Name, "does not say what the events say: %s", difference(is, right))
-	}
-	return nil
+func supervisionCover(report *review.Report) coverFiles {
+	return coverFiles{fileCover: report.Cover, FileReport: []byte(report.Text)}
 }
 
 // supervisionReplay passes the entries of a report to its check.

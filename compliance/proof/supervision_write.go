@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"hash"
 	"io"
+	"maps"
 	"slices"
 
 	"golang.org/x/mod/sumdb/note"
@@ -84,8 +85,7 @@ type supervisionWriter struct {
 	paths   []event.Offset // those of them that the file tree proves
 	vouched *review.Vouched
 	report  *review.Report
-
-	needs07 needs07 // of the events that the last check has followed
+	result  verdict.Result
 }
 
 func (w *supervisionWriter) writeFile(name string, write func(io.Writer) error) error {
@@ -102,7 +102,6 @@ func (w *supervisionWriter) disclose(events ...event.Offset) {
 // follow returns a new check that has followed some events and the marker.
 func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error) {
 	check := w.proof.supervisionCheck()
-	w.needs07 = false
 	for _, o := range append(slices.Clip(events), w.Marker) {
 		if err := w.ctx.Err(); err != nil {
 			return nil, err
@@ -118,7 +117,6 @@ func (w *supervisionWriter) follow(events []event.Offset) (*review.Check, error)
 		if err := check.Add(&e, label); err != nil {
 			return nil, err
 		}
-		w.needs07.note(&e)
 	}
 	return check, nil
 }
@@ -186,10 +184,9 @@ func (w *supervisionWriter) addVerdict() error {
 	if err != nil {
 		return err
 	}
-	result.needs07 = w.needs07
 	result.setSupervision(w.report, w.Losses)
-	w.proof.addCover(result)
-	result.coverSupervision(w.report)
+	result.coverSupervision(w.proof, w.report)
+	w.proof.Losses, w.result = result.losses, result.genuineVerdict().Result
 	return nil
 }
 
@@ -230,7 +227,7 @@ func (w *supervisionWriter) writeLabels(to io.Writer) error {
 	return nil
 }
 
-// sign writes keys.json, proof.json and the checkpoint.
+// sign writes keys.json, the cover, proof.json and the checkpoint.
 func (w *supervisionWriter) sign() error {
 	if w.Keys != nil {
 		keys, err := w.Keys.Encode()
@@ -252,8 +249,16 @@ func (w *supervisionWriter) sign() error {
 	if err != nil {
 		return err
 	}
-	if err := w.out(FileProof, statement); err != nil {
+	files := supervisionCover(w.report)
+	coverSignature, err := files.sign(caseText(statement, w.hashes), w.result, w.Key)
+	if err != nil {
 		return err
+	}
+	files[FileCoverSignature], files[FileProof] = coverSignature, statement
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := w.out(name, files[name]); err != nil {
+			return err
+		}
 	}
 	return w.out(FileCheckpoint, checkpoint)
 }

@@ -1,7 +1,7 @@
 package proof
 
-// This file and gaps.go turn a Report into its verdict. Covers print these words, so see package verdict before you
-// change any.
+// This file, verdictexport.go and gaps.go turn a Report into its verdict. New covers print these words under the
+// pool's signature, so any sentence can be improved without a new feature.
 
 import (
 	"fmt"
@@ -20,8 +20,12 @@ func (r *Report) Verdict() verdict.Verdict {
 	if r.TooOld || !r.isGenuine() {
 		return r.rejection()
 	}
-	v := r.verdict07()
-	if r.Case != nil && r.Case.Page == page.Format4 && v.Summary != r.coverVerdict().Summary {
+	v := r.genuineVerdict()
+	if r.hasSignedCover {
+		v.Vouched = append(v.Vouched, "The text of the cover page. Only its result was compared with this verdict.")
+	}
+	old := oldCover{r}
+	if r.Case != nil && r.Case.Page == page.Format4 && old.verdict07().Summary != old.verdict().Summary {
 		v.Details = append(v.Details, "The export's own cover page has the form of parley 0.6. It does not say who "+
 			"erased messages, or whether anything else is missing.")
 	}
@@ -70,16 +74,16 @@ func (r *Report) isGenuine() bool {
 	return len(r.Findings) == 0 || len(r.Findings) == 1 && badOutcome
 }
 
-// coverVerdict returns the verdict on a genuine proof, without what depends on how it was packed or checked.
-func (r *Report) coverVerdict() verdict.Verdict {
-	if r.Case != nil && r.Case.Page == page.Format5 {
-		return r.verdict07()
+// genuineVerdict returns the verdict on a genuine proof, without what depends on how it was packed or checked.
+func (r *Report) genuineVerdict() verdict.Verdict {
+	if r.Case != nil && r.Wall == nil && r.Supervision == nil {
+		return r.exportVerdict()
 	}
-	return r.verdict06(r.gaps())
+	return r.verdictWith(r.gaps())
 }
 
-// verdict06 returns the verdict in the words of page.Format4.
-func (r *Report) verdict06(gaps gapList) verdict.Verdict {
+// verdictWith returns what the verdicts on all kinds of proof have in common.
+func (r *Report) verdictWith(gaps gapList) verdict.Verdict {
 	v := verdict.Verdict{Proof: r.kind(), Key: r.signer, Selection: r.coverage(), Gaps: gaps,
 		Vouched: r.vouchedFacts(), Details: r.details()}
 	const genuine = "This report is genuine. "
@@ -164,7 +168,7 @@ func (r *Report) coverage() sentences {
 	for i, selected := range r.Said.Selected {
 		only := "All people and rooms."
 		if selected.Only != "" {
-			only = guidAfterName.ReplaceAllString(selected.Only, `"`)
+			only = guidAfterName.ReplaceAllString(r.withoutDirectAsRooms(selected.Only), `"`)
 			if strings.HasPrefix(only, "by ") {
 				only = "what was written or done " + only
 			}
@@ -197,7 +201,14 @@ func (r *Report) coverage() sentences {
 	return out
 }
 
-func (r *Report) unshown() string { return "This format cannot show " + r.Said.Unshown.Events() + "." }
+func (r *Report) unshown() string {
+	unshown := r.Said.Unshown
+	out := sentences{"This format cannot show " + unshown.Events() + ".", "None of these is a message."}
+	out.addIf(unshown["joined"]+unshown["parted"] > 0,
+		"The kinds joined and parted mean that a device connected to a room or disconnected.")
+	out.addIf(unshown["marked"] > 0, "The kind marked is a user's own marker, such as how far they had read.")
+	return strings.Join(out, " ")
+}
 
 func (r *Report) casePeriod() string {
 	from, to := "the first record", "the export"
@@ -238,7 +249,11 @@ func (r *Report) vouchedFacts() (out sentences) {
 	out.addIf(c.WithRooms, "Which messages these people received. They need not have seen them.")
 	out.addIf(len(c.Mentioned) > 0, "The names of the people whom messages mention.")
 	out.addIf(len(c.Guests) > 0, "Which guests could read the messages.")
-	out.addIf(len(c.Groups) > 0, "Who was in the selected groups at the export. Former members are not included.")
+	if r.hasGroupsOfPeriod {
+		out = append(out, "Who was in the selected groups during the period.")
+	} else if len(c.Groups) > 0 {
+		out = append(out, "Who was in the selected groups at the export. Former members are not included.")
+	}
 	out.addIf(len(c.Authors) > 0 || len(c.During) > 0 || r.Said.Adapter == contents.RSMF,
 		"Which addresses belong to one person.")
 	imported := r.Said.UnknownConversations + len(c.ImportedConversations) + len(c.ImportedDirect)

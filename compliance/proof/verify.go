@@ -74,9 +74,8 @@ type verifier struct {
 	losses     verdict.LossFinder
 	orders     verdict.Orders
 
-	listsLosses bool // the export has the record of each loss in its period
-
-	hasAlteredList bool // one of culling.Files is missing, or lacks its signed hash
+	signedText  []byte // that the signature of an export or a report covers
+	listsLosses bool   // the export has the record of each loss in its period
 
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
@@ -90,6 +89,7 @@ type verifier struct {
 	within string // precedes the names of files in findings
 	paging *paging
 	out    func(name string, content io.Reader) error // not nil: the page is written, not checked
+	signer note.Signer                                // of the cover that is written
 }
 
 func (v *verifier) find(where, format string, args ...any) {
@@ -119,7 +119,7 @@ func reason(err error) string {
 	}
 	text := strings.Replace(err.Error(), io.ErrUnexpectedEOF.Error(), io.EOF.Error(), 1)
 	if text == io.EOF.Error() || strings.Contains(text, ": "+io.EOF.Error()) {
-		text = strings.Replace(text, io.EOF.Error(), "it ends too early, so it was cut off", 1)
+		text = strings.Replace(text, io.EOF.Error(), "it ends too early", 1)
 	}
 	return text
 }
@@ -180,7 +180,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	}
 	r, p := v.report, v.proof
 	r.Feed, r.First, r.Last, r.Case = p.Feed, p.First, p.Last, p.Case
-	r.SureUntil = p.SureUntil
+	r.SureUntil, r.hasSignedCover, r.hasGroupsOfPeriod = p.SureUntil, p.Has(featureCover), p.Has(featureGroupsOfPeriod)
 	if p.Size != r.Checkpoint.Size {
 		v.find(FileProof, "was made for a checkpoint with %d events, but the checkpoint here has %d", p.Size, r.Checkpoint.Size)
 		return nil

@@ -45,6 +45,8 @@ type Wall struct {
 func (p *Proof) wallCheck() *wall.Check {
 	version := wall.Version1
 	switch {
+	case p.Has(featureCover):
+		version = wall.Version4
 	case p.Has(featureIndirectAccess):
 		version = wall.Version3
 	case p.Has(featureFindings):
@@ -86,14 +88,14 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 			p.Corrections = append(p.Corrections, c)
 		}
 	}
-	check, needs := p.wallCheck(), new(needs07)
+	check := p.wallCheck()
 	if src.Past != nil {
 		var err error
-		if check, err = src.writePast(ctx, p, needs, out); err != nil {
+		if check, err = src.writePast(ctx, p, out); err != nil {
 			return err
 		}
 	}
-	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, needs, w) })
+	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, w) })
 	if err != nil {
 		return err
 	}
@@ -109,7 +111,7 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 	if err := p.place(ctx, src.Source, src.Earlier); err != nil {
 		return err
 	}
-	files, err := src.files(p, report, *needs)
+	files, err := src.files(p, report)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if err == nil {
 			err = out(name, files[name])
@@ -119,10 +121,10 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 }
 
 // follow gives a check the events from p.First on that it needs, writes them as the file entries, and sets p.End.
-func (src *WallSource) follow(p *Proof, check *wall.Check, needs *needs07, entries io.Writer) error {
+func (src *WallSource) follow(p *Proof, check *wall.Check, entries io.Writer) error {
 	for p.End = p.First - 1; !check.Over() && int64(p.End) < p.Size; {
 		p.End++
-		at, stored, err := src.add(check, needs, p.End)
+		at, stored, err := src.add(check, p.End)
 		if err != nil {
 			return err
 		}
@@ -133,9 +135,8 @@ func (src *WallSource) follow(p *Proof, check *wall.Check, needs *needs07, entri
 	return nil
 }
 
-// add gives a check one event, notes it in needs, and returns it as the log has it.
-func (src *WallSource) add(check *wall.Check, needs *needs07, o event.Offset,
-) (at event.Time, stored []byte, err error) {
+// add gives a check one event, and returns it as the log has it.
+func (src *WallSource) add(check *wall.Check, o event.Offset) (at event.Time, stored []byte, err error) {
 	at, stored, label, err := src.Stored(o)
 	if err != nil {
 		return 0, nil, err
@@ -147,7 +148,6 @@ func (src *WallSource) add(check *wall.Check, needs *needs07, o event.Offset,
 	if err != nil {
 		return 0, nil, fmt.Errorf("event %d: %w", o, err)
 	}
-	needs.note(&e)
 	return at, stored, nil
 }
 
@@ -161,7 +161,7 @@ func writeFile(ctx context.Context, out func(string, []byte) error, name string,
 }
 
 // files returns the files of a proof that follow from its report.
-func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (files map[string][]byte, err error) {
+func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]byte, err error) {
 	var labels bytes.Buffer
 	for _, o := range report.Labels {
 		_, _, label, err := src.Stored(o)
@@ -179,11 +179,11 @@ func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (file
 	if err != nil {
 		return nil, err
 	}
-	result.needs07 = needs
 	result.setWall(p, report, src.Losses)
-	p.addCover(result)
+	p.Losses = result.losses
 	result.correctWall(p, report)
-	files[FileReport], files[fileCover] = report.Text, result.wallCover()
+	cover := coverFiles{FileReport: report.Text, fileCover: result.wallCover()}
+	maps.Copy(files, cover)
 	if files[FileProof], err = p.Encode(); err == nil && src.Keys != nil {
 		files[FileKeys], err = src.Keys.Encode()
 	}
@@ -195,7 +195,11 @@ func (src *WallSource) files(p *Proof, report *wall.Report, needs needs07) (file
 		signed[name] = NewContextHash()
 		signed[name].Write(files[name])
 	}
-	files[FileCheckpoint], err = SignFiles(src.Checkpoint, files[FileProof], signed, src.Key)
+	if files[FileCheckpoint], err = SignFiles(src.Checkpoint, files[FileProof], signed, src.Key); err != nil {
+		return nil, err
+	}
+	signedText := caseText(files[FileProof], signed)
+	files[FileCoverSignature], err = cover.sign(signedText, result.genuineVerdict().Result, src.Key)
 	return files, err
 }
 
@@ -227,16 +231,27 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 	if *r.Wall != *v.proof.Wall {
 		v.find(FileProof, "does not say what the events say")
 	}
+	err = v.compareWall(said, report)
+	if !r.Wall.Held {
+		v.find(FileEntries, "the information barrier did not hold; breaches: %d", report.Breaches)
+	}
+	return err
+}
+
+// compareWall checks report.txt, whose content is said, and the cover.
+func (v *verifier) compareWall(said []byte, report *wall.Report) error {
+	r := v.report
+	if v.proof.Has(featureCover) {
+		return v.checkCover(v.dir, coverFiles{FileReport: report.Text, fileCover: r.wallCover()},
+			r.genuineVerdict().Result)
+	}
 	if !bytes.Equal(lines(said), report.Text) {
 		v.find(FileReport, "does not say what the events say: %s", difference(lines(said), report.Text))
 	}
-	if v.proof.statesLosses() && len(r.Findings) == 0 {
-		err = v.compareFile(coverFile(r.wallCover()))
+	if v.proof.hasOldCover && len(r.Findings) == 0 {
+		return v.compareFile(fileWith(fileCover, oldCover{r}.wallCover()))
 	}
-	if !r.Wall.Held {
-		v.find(FileEntries, "the wall did not hold; breaches: %d", report.Breaches)
-	}
-	return err
+	return nil
 }
 
 // onlyWall reports files that the proof of a wall does not have.
@@ -245,8 +260,11 @@ func (v *verifier) onlyWall() error {
 	if v.proof.Is(KindShortBarrier) {
 		names = append(names, fileEarlier, FileIndex, FileTree, fileVouched)
 	}
-	if v.proof.statesLosses() {
+	if v.proof.hasOldCover {
 		names = append(names, fileCover)
+	}
+	if v.proof.Has(featureCover) {
+		names = append(names, fileCover, FileCoverSignature)
 	}
 	return v.onlyFiles(append(names, v.proof.featureFiles()...))
 }
@@ -334,15 +352,4 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 		v.find(fileLabels, "has more than the report needs")
 	}
 	return report, nil
-}
-
-// difference names the first line in which a report differs from the right one.
-func difference(is, right []byte) string {
-	a, b := bytes.Split(is, []byte("\n")), bytes.Split(right, []byte("\n"))
-	for i, line := range b {
-		if i >= len(a) || !bytes.Equal(a[i], line) {
-			return fmt.Sprintf("line %d must be %q", i+1, line)
-		}
-	}
-	return fmt.Sprintf("it must end with line %d", len(b)-1)
 }

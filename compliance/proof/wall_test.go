@@ -76,7 +76,7 @@ func TestPlantedBreaches(t *testing.T) {
 		{name: "an exemption ends without freezing", want: `room "Town hall": both sides are or were in it, and it is not frozen`, plant: func(b bank) {
 			b.must(olivia, wallOfDeals(), b.without(event.KindRoomsSided))
 		}},
-		{name: "the wall gets other sides", want: "the wall got other sides", plant: func(b bank) {
+		{name: "the wall gets other sides", want: "the barrier got other sides", plant: func(b bank) {
 			b.must(olivia, wallOfDeals(townHall, vacant), edit(func(_ *event.Meta, v *event.WallSet) { v.Info.A = nora }))
 		}},
 		{name: "a role across", want: `room "Deal": a change of the room brought in ravi@contoso.test (side A), and it is a room of side B`, plant: func(b bank) {
@@ -438,10 +438,11 @@ func TestAlteredProofOfAWall(t *testing.T) {
 	}{
 		{"the statement", func(d fstest.MapFS) {
 			replace(t, d, proof.FileReport, ", except for the crossings and exemptions below", "")
-		}, "report.txt: does not say what the events say: line 2"},
-		{"no crossings", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `Crossings: 1\n.*`, "Crossings: none") }, `must be "Crossings: 1"`},
+		}, "report.txt: is not the file that the pool signed: line 2"},
+		{"no crossings", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `Crossings: 1\n.*`, "Crossings: none") },
+			`must be "Crossings: 1"`},
 		{"no exemptions", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `Exemptions: 1\n.*`, "Exemptions: none") }, `must be "Exemptions: 1"`},
-		{"a cut report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `(?s)People who.*`, "") }, "report.txt: does not say"},
+		{"a cut report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `(?s)People who.*`, "") }, "report.txt: is not the"},
 		{"a longer report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `$`, "\nAll is well") }, "it must end with line"},
 		{"the period in the report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `"Deals", from 2026`, `"Deals", from 2025`) }, "line 1 must be"},
 		{"a later end", func(d fstest.MapFS) { replace(t, d, proof.FileProof, `"until": \d+`, `"until": 0`) }, "the events must end with the first one after the period"},
@@ -458,7 +459,7 @@ func TestAlteredProofOfAWall(t *testing.T) {
 		{"another wall", func(d fstest.MapFS) { replace(t, d, proof.FileProof, string(deals), guid[string](2)) }, "was not in force"},
 		{"the events of a later breach", func(d fstest.MapFS) {
 			d[proof.FileProof], d[proof.FileEntries] = breached[proof.FileProof], breached[proof.FileEntries]
-		}, "the wall did not hold"},
+		}, "barrier did not hold"},
 		{"an event is left out", func(d fstest.MapFS) {
 			d[proof.FileEntries] = entries(func(_ int, e logged) bool { return e.kind == event.KindCrossingApproved })
 		}, "entries: ends with event"},
@@ -564,8 +565,8 @@ func TestWhatAReportDoesNotCover(t *testing.T) {
 		{Until: kept + 1}:                     lost,
 		{Since: kept + 1, Until: back - 1}:    lost,
 		{Since: back + 1}:                     "",
-		{Since: kept - hour}:                  lost + "from 08:33:00, as was asked for, until this wall was set.",
-		{Since: back + 1, Until: back + hour}: "from the removal of this wall to 11:33:00, as was asked for.",
+		{Since: kept - hour}:                  lost + "from 08:33:00, as was asked for, until this barrier was set.",
+		{Since: back + 1, Until: back + hour}: "from the removal of this barrier to 11:33:00, as was asked for.",
 	} {
 		r, got := b.verify(b.prove(deals, period)), ""
 		for _, line := range regexp.MustCompile(`NOT COVERED: (.*)`).FindAllStringSubmatch(r.WallReport, -1) {

@@ -4,12 +4,12 @@ import (
 	"archive/zip"
 	"bytes"
 	"flag"
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
-	"parley/compliance/proof"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -171,7 +171,7 @@ func TestReportNamesAnAdministratorWhoStepsOffTheirSide(t *testing.T) {
 			"rita (had left side A), "+c.where+": could read messages through /case/zip, 2 times from T to T")
 		b.wantSection(event.Period{}, onNoSideTitle,
 			`rita (no side), room "Notes" (a room of side A): could read messages through /case/zip, at T`)
-		const notice = "of the other: 1; reads and writes across the wall through the admin API: 2."
+		const notice = "of the other: 1; reads and writes across the barrier through the admin API: 2."
 		if report := b.verify(b.prove(deals, event.Period{})).WallReport; !strings.Contains(report, notice) {
 			t.Errorf("no %q in\n%s", notice, report)
 		}
@@ -228,11 +228,7 @@ func TestReportWithEveryFinding(t *testing.T) {
 
 func TestReportDoesNotVerifyAsAnotherVersion(t *testing.T) {
 	b := walledBank(t)
-	dir := b.prove(deals, event.Period{})
-	statement := dir[proof.FileProof]
-	statement.Data = []byte(strings.Replace(string(statement.Data), "parley-wall/4", "parley-wall/2", 1))
-	b.resign(dir)
-	if r := b.verify(dir); len(r.Findings) == 0 {
+	if r := b.reportIn("parley-wall/4", deals); !strings.Contains(fmt.Sprint(r.Findings), "report.txt: does not say") {
 		t.Errorf("no finding in\n%s", r.WallReport)
 	}
 }

@@ -273,9 +273,26 @@ func (p *pool) reportIn(format string, wall event.WallID) *proof.Report {
 	p.t.Helper()
 	dir := p.prove(wall, event.Period{})
 	statement := dir[proof.FileProof]
-	statement.Data = bytes.Replace(statement.Data, []byte("parley-wall/4"), []byte(format), 1)
+	old, err := proof.ParseProof(statement.Data)
+	p.check(err)
+	old.Format = format
+	statement.Data, err = old.Encode()
+	p.check(err)
 	p.resign(dir)
 	return p.verify(dir)
+}
+
+// rewordCover changes a file of the cover, and signs the cover again with a result.
+func (p *pool) rewordCover(dir fstest.MapFS, name, old, replacement string, result verdict.Result) {
+	p.t.Helper()
+	if !bytes.Contains(dir[name].Data, []byte(old)) {
+		p.t.Fatalf("%s lacks %q", name, old)
+	}
+	dir[name] = &fstest.MapFile{Data: bytes.Replace(dir[name].Data, []byte(old), []byte(replacement), 1)}
+	p.resign(dir)
+	signature, err := proof.SignCoverOfReport(dir, result, p.signer)
+	p.check(err)
+	dir[proof.FileCoverSignature] = &fstest.MapFile{Data: signature}
 }
 
 // resign signs a proof again after a change, as a pool would that lies.

@@ -42,8 +42,7 @@ type WallPast interface {
 
 // writePast makes a proof a short one, and writes the files about the time before its entries. It returns a check that
 // has followed that time.
-func (src *WallSource) writePast(ctx context.Context, p *Proof, needs *needs07, out func(string, []byte) error,
-) (*wall.Check, error) {
+func (src *WallSource) writePast(ctx context.Context, p *Proof, out func(string, []byte) error) (*wall.Check, error) {
 	first, commit := src.Past.Ends()
 	p.Kind, p.First = KindShortBarrier, first
 	var earlier, paths []event.Offset
@@ -63,7 +62,7 @@ func (src *WallSource) writePast(ctx context.Context, p *Proof, needs *needs07, 
 	err = writeFile(ctx, out, fileEarlier, func(w io.Writer) error {
 		for _, o := range earlier {
 			unsalted := check.Unsalted
-			at, stored, err := src.add(check, needs, o)
+			at, stored, err := src.add(check, o)
 			if err != nil {
 				return err
 			}
@@ -93,12 +92,12 @@ func (src *WallSource) earlierActs(ctx context.Context, p *Proof, earlier []even
 	trial := p.wallCheck()
 	trial.Shorten(p.First, nil)
 	for _, o := range earlier {
-		if _, _, err := src.add(trial, new(needs07), o); err != nil || ctx.Err() != nil {
+		if _, _, err := src.add(trial, o); err != nil || ctx.Err() != nil {
 			return nil, cmp.Or(err, ctx.Err())
 		}
 	}
 	nowhere := pieceWriter(func([]byte) error { return ctx.Err() })
-	if err := src.follow(p, trial, new(needs07), nowhere); err != nil {
+	if err := src.follow(p, trial, nowhere); err != nil {
 		return nil, err
 	}
 	if _, err := trial.End(); err != nil {

@@ -35,7 +35,7 @@ func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Sig
 func addSignature(checkpoint []byte, suffix string, text []byte, by note.Signer) ([]byte, error) {
 	sig, err := by.Sign(text)
 	if err != nil {
-		return nil, fmt.Errorf("cannot sign the case: %w", err)
+		return nil, fmt.Errorf("cannot sign the proof: %w", err)
 	}
 	encoded := base64.StdEncoding.EncodeToString(append(binary.BigEndian.AppendUint32(nil, by.KeyHash()), sig...))
 	return fmt.Appendf(bytes.Clone(checkpoint), "— %s%s %s\n", by.Name(), suffix, encoded), nil
@@ -92,7 +92,7 @@ func (v *verifier) hash(name string) (hash.Hash, error) {
 
 // whole checks the signature of a case, or of the report on a wall, by the key that signed its checkpoint. Every release that exports cases signs them.
 func (v *verifier) whole(checkpoint, proof []byte) (err error) {
-	by, what := v.chain[len(v.chain)-1], "case"
+	by, what := v.chain[len(v.chain)-1], "export"
 	if v.proof.Case == nil {
 		what = "report"
 	}
@@ -107,7 +107,7 @@ func (v *verifier) whole(checkpoint, proof []byte) (err error) {
 		if !isSignatureOf(signature, text, by) {
 			v.find(FileProof, "it, or the file %s, was changed after the pool wrote the %s", strings.Join(names, " or "), what)
 		}
-		v.report.Said.Signed = true
+		v.report.Said.Signed, v.signedText = true, text
 		v.listsLosses = v.proof.Has(featureLosses) || hasLossesSignature(checkpoint, text, by)
 	}
 	if !v.report.Said.Signed {

@@ -2,6 +2,8 @@ package proof
 
 import (
 	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -40,7 +42,7 @@ func withOneMore[T any](list []T) []T {
 	return append(list, zero)
 }
 
-// Verifiers draw a cover again, so other words would make stored proofs fail. They need a new format of the page.
+// Verifiers draw an old cover again, so other words would make stored proofs fail.
 func TestCoversKeepTheirWords(t *testing.T) {
 	people := []event.Principal{"ann"}
 	var lines []string
@@ -56,7 +58,7 @@ func TestCoversKeepTheirWords(t *testing.T) {
 		{Supervision: &SupervisionResult{Complete: true}},
 	} {
 		r.signer, r.subject, r.Said.Compared = "example.com+01234567", `"Deals"`, r.Case != nil
-		v := r.coverVerdict()
+		v := oldCover{r}.verdict()
 		lines = slices.Concat(lines, []string{v.Summary}, v.GapTexts(), v.Selection, v.Vouched, v.Details, []string{""})
 	}
 	for _, kind := range verdict.GapKinds() {
@@ -64,7 +66,7 @@ func TestCoversKeepTheirWords(t *testing.T) {
 			continue
 		}
 		v := verdict.Verdict{Gaps: []verdict.Gap{{Kind: kind}}}
-		v.Conclude(string(kind)+".", "")
+		v.ConcludeInOldWords(string(kind)+".", "")
 		lines = append(lines, v.Summary)
 	}
 	expectWords(t, "testdata/page4/words.txt", lines)
@@ -105,7 +107,7 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 		for _, erasure := range c.erasures {
 			r.Said.erasures.Add(erasure, "desk", "Desk", 0)
 		}
-		v := r.coverVerdict()
+		v := oldCover{r}.verdict()
 		if len(strings.Fields(v.Summary))+fingerprintWords > 60 {
 			t.Errorf("too long: %s", v.Summary)
 		}
@@ -124,8 +126,25 @@ func TestVerdictCountsADirectConversationOnce(t *testing.T) {
 		selection := contents.Selection{People: []event.Principal{"ann"}, Conversations: c.Conversations,
 			Received: c.receivedRanges()}
 		r := &Report{Case: c, Said: Said{Selected: []Selected{{Only: selection.Describe(contents.NewScene())}}}}
-		if got := strings.Join(r.verdict07().Selection, " "); !strings.Contains(got, want) {
+		if got := strings.Join(r.genuineVerdict().Selection, " "); !strings.Contains(got, want) {
 			t.Error(got)
+		}
+	}
+}
+
+// Today's words are free to change only if no old cover prints them.
+func TestOldCoversUseNoneOfTodaysWords(t *testing.T) {
+	todays := regexp.MustCompile(`verdict\.(\w+Title|TrialGap|ClockGap)|\.(Conclude|Gap|Gaps|Summary|AboutFiles|` +
+		`genuineVerdict|exportVerdict|verdictWith|document|writeText|Cover)\(|\b(gapNames|draw[A-Z]\w*\(s)\b`)
+	own, ownErr := filepath.Glob("old*.go")
+	below, belowErr := filepath.Glob("internal/*/old*.go")
+	if ownErr != nil || belowErr != nil || len(own) == 0 || len(below) == 0 {
+		t.Fatal(own, below, ownErr, belowErr)
+	}
+	for _, name := range slices.Concat(own, below, []string{"../../internal/export/verdict/oldwords.go"}) {
+		source, err := os.ReadFile(name)
+		if used := todays.Find(source); err != nil || used != nil {
+			t.Errorf("%s uses %s (%v)", name, used, err)
 		}
 	}
 }

@@ -151,7 +151,8 @@ func proveWall(t *testing.T, dir string) {
 	}
 	defer z.Close()
 	r, err := proof.Verify(z, []byte(kept), key)
-	if err != nil || len(r.Findings) > 0 || !r.Followed || !strings.HasPrefix(said, r.WallReport) || !strings.HasPrefix(said, `HELD: wall "Deals"`) || !strings.Contains(said, `room "Lobby", from`) {
+	if err != nil || len(r.Findings) > 0 || !r.Followed || !strings.HasPrefix(said, r.WallReport) ||
+		!strings.HasPrefix(said, `HELD: information barrier "Deals"`) || !strings.Contains(said, `room "Lobby", from`) {
 		t.Errorf("%+v, %v\n%s", r, err, said)
 	}
 	reads := func() string { return run(0, "log", "dump", "--json", "--kind", "admin_read") }

@@ -46,7 +46,7 @@ func askAPIForProofs(t *testing.T, dir, wall string) {
 		{[]string{selection, selection + "&version=3", selection + "&version=7"},
 			proof.PageDir + "/" + proof.FileProof, proof.Format, proof.PageFormat},
 		{[]string{report, report + "?version=3&cover=true", report + "?cover=false"},
-			proof.FileProof, proof.Format, `"cover"`},
+			proof.FileProof, proof.Format, ""},
 	} {
 		for _, target := range c.targets {
 			var zipped bytes.Buffer

@@ -59,7 +59,7 @@ func (p *Prover) withPage(ctx context.Context, c *disclosure.Case) (made disclos
 	}
 	return made, proof.WritePage(&passing{kept, func(piece []byte) error {
 		return errors.Join(ctx.Err(), out(proof.PageDir+"/"+proof.FileTexts, piece))
-	}}, key, send)
+	}}, key, c.Key, send)
 }
 
 // passing passes the file texts on while it is read for the first time. The check reads it to its end, and takes long enough that

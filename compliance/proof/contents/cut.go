@@ -9,6 +9,7 @@
 package contents
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -229,6 +230,9 @@ type file struct {
 	stream func(io.Reader) ([]item, error) // in place of read, for a file that may not fit into memory
 }
 
+// errByteOrderMark comes with the items of a file, so that it hides no other difference.
+var errByteOrderMark = errors.New("begins with a byte order mark, which parley does not write")
+
 // parse reads a file or one of its parts. unreadable says what is wrong with its content.
 func (f *file) parse(dir fs.FS, name string) (items []item, unreadable, err error) {
 	in, err := dir.Open(name)
@@ -244,7 +248,10 @@ func (f *file) parse(dir fs.FS, name string) (items []item, unreadable, err erro
 	if err != nil {
 		return nil, nil, err
 	}
-	items, unreadable = f.read(b)
+	b, hasMark := bytes.CutPrefix(b, []byte("\ufeff"))
+	if items, unreadable = f.read(b); unreadable == nil && hasMark {
+		unreadable = errByteOrderMark
+	}
 	return items, unreadable, nil
 }
 
@@ -342,7 +349,9 @@ func (c *Cut) compare(dir fs.FS, names []string, v version) (out []Difference, e
 			} else if err != nil {
 				return nil, err
 			}
-			if unreadable != nil {
+			if errors.Is(unreadable, errByteOrderMark) {
+				out = append(out, Difference{name, unreadable.Error()})
+			} else if unreadable != nil {
 				whole = false
 				out = append(out, Difference{name, "cannot be read: " + unreadable.Error()})
 				continue

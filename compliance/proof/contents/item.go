@@ -25,6 +25,8 @@ type item struct {
 	begins bool
 	// subject names the item in findings, if it is about no event.
 	subject string
+	// line is where the item begins in its file, from 1. It is 0 in files whose text is encoded.
+	line int
 }
 
 // field is a value with its name. Documents that programs read in different ways must not give the same fields.
@@ -122,13 +124,13 @@ func differences(want, got []item) (out []string) {
 			switch {
 			case k < w && want[k].many != nil:
 			case k < w && k < g && akin(&want[k], &got[k]):
-				tell(&want[k], "%s", differ(&want[k], &got[k]))
+				tell(&want[k], "%s%s", differ(&want[k], &got[k]), got[k].place())
 			case k < w && k < g:
-				tell(&want[k], "is missing, and the archive has %s in its place", got[k].brief())
+				tell(&want[k], "is missing, and the archive has %s in its place%s", got[k].brief(), got[k].place())
 			case k < w:
-				tell(&want[k], "is missing")
+				tell(&want[k], "is missing%s", placeBefore(got[g:]))
 			default:
-				out = append(out, "the log does not have "+got[k].brief())
+				out = append(out, "the log does not have "+got[k].brief()+got[k].place())
 			}
 			if len(out) >= maxDifferences {
 				break
@@ -191,6 +193,22 @@ func (i *item) about() string {
 		return fmt.Sprintf("event %d (%s): ", i.e.Offset, i.e.Kind())
 	}
 	return cmp.Or(i.subject, i.name) + ": "
+}
+
+// place says where an item of a file is, if that is known.
+func (i *item) place() string {
+	if i.line == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (line %d)", i.line)
+}
+
+// placeBefore says where an item is missing that should precede the rest of a file.
+func placeBefore(rest []item) string {
+	if len(rest) == 0 || rest[0].line == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (before line %d)", rest[0].line)
 }
 
 // brief describes an item that should not be there.

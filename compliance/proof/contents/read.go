@@ -27,15 +27,13 @@ import (
 // readCSV reads RFC 4180 with a first line of names. Rows may also end with LF or CR alone, and the last one with the file.
 // Line ends in values stay as they are.
 func readCSV(b []byte) (out []item, err error) {
-	if bytes.HasPrefix(b, []byte("\xef\xbb\xbf")) {
-		return nil, errors.New("begins with a byte order mark, which parley does not write")
-	}
 	if !utf8.Valid(b) {
 		return nil, errors.New("is not UTF-8")
 	}
 	var names []string
-	for s := string(b); s != ""; {
+	for s, next := string(b), 1; s != ""; {
 		var row []string
+		line, start := next, s
 		for end := false; !end; {
 			var cell string
 			if quoted, ok := strings.CutPrefix(s, `"`); ok {
@@ -43,7 +41,7 @@ func readCSV(b []byte) (out []item, err error) {
 				for {
 					part, rest, ok := strings.Cut(quoted, `"`)
 					if !ok {
-						return nil, fmt.Errorf("row %d has a quotation mark that is not closed", len(out)+1)
+						return nil, fmt.Errorf("row %d has a quotation mark that is not closed (line %d)", len(out)+1, line)
 					}
 					b.WriteString(part)
 					if quoted, ok = strings.CutPrefix(rest, `"`); !ok {
@@ -70,9 +68,10 @@ func readCSV(b []byte) (out []item, err error) {
 			case s == "":
 				end = true
 			default:
-				return nil, fmt.Errorf("row %d has text after a closing quotation mark", len(out)+1)
+				return nil, fmt.Errorf("row %d has text after a closing quotation mark (line %d)", len(out)+1, line)
 			}
 		}
+		next += strings.Count(start[:len(start)-len(s)], "\n")
 		if names == nil {
 			for _, name := range row {
 				names = append(names, column(name))
@@ -80,9 +79,10 @@ func readCSV(b []byte) (out []item, err error) {
 			continue
 		}
 		if len(row) != len(names) {
-			return nil, fmt.Errorf("row %d has %d cells, and there are %d columns", len(out)+1, len(row), len(names))
+			return nil, fmt.Errorf("row %d has %d cells, and there are %d columns (line %d)",
+				len(out)+1, len(row), len(names), line)
 		}
-		i := item{name: "row"}
+		i := item{name: "row", line: line}
 		for k, name := range names {
 			i.add(name, row[k])
 		}
@@ -94,7 +94,7 @@ func readCSV(b []byte) (out []item, err error) {
 // readLines reads JSON Lines.
 func readLines(b []byte) (out []item, err error) {
 	for line := range bytes.Lines(b) {
-		i := item{name: "line"}
+		i := item{name: "line", line: len(out) + 1}
 		if err := i.read("", line); err != nil {
 			return nil, fmt.Errorf("line %d: %w", len(out)+1, err)
 		}
@@ -270,6 +270,7 @@ func readXML(b []byte) (out []item, err error) {
 	d := xml.NewDecoder(bytes.NewReader(b))
 	for {
 		from := d.InputOffset()
+		line, _ := d.InputPos()
 		t, err := d.Token()
 		if err == io.EOF {
 			return sorted(out), nil
@@ -279,7 +280,7 @@ func readXML(b []byte) (out []item, err error) {
 		}
 		switch t := t.(type) {
 		case xml.StartElement:
-			i := item{name: t.Name.Local}
+			i := item{name: t.Name.Local, line: line}
 			if len(stack) > 0 {
 				top := stack[len(stack)-1]
 				top.parent, i.name = true, top.path+"/"+i.name

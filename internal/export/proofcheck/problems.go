@@ -35,9 +35,8 @@ const (
 	proofIsKey problem = "The file given as the proof is a key. Give the zip file that you received as the proof."
 	otherFile  problem = "The file given as the proof is not a zip file. Give the whole zip file or folder that you " +
 		"received. Unpack any other kind of archive first."
-	errorPage problem = "This is named like a zip file, but is not one. The download may have saved an error page. " +
-		"Get the file again."
-	cutOff    problem = "The zip file is incomplete: its download or copy was probably cut off. Get the file again."
+	errorPage problem = "This is named like a zip file, but is not one. Get the file again."
+	cutOff    problem = "The zip file is incomplete: its end is missing. Get the file again."
 	damaged   problem = "The zip file was damaged or changed after it was packed. Get the file again."
 	encrypted problem = "The zip file is protected by a password. Unpack it, and check the folder."
 
@@ -45,8 +44,8 @@ const (
 		"as Deflate64 of Windows. Check the original zip file, or unpack this one and check the folder."
 	ambiguousZip problem = "Unpacking this zip file may give other files than this check reads, or write outside " +
 		"its folder. Do not rely on it. Ask the sender for the original zip file."
-	otherNames problem = "Some file names differ from those in the proof, as happens when Windows packs a folder " +
-		"again. Check the original zip file, or the folder."
+	otherNames problem = "Files with letters other than ASCII in their names are missing, and as many others are " +
+		"there. Check the original zip file, or the folder."
 
 	zipInside   problem = "This is not itself a proof, but it contains a zip file. Take that out, and check it."
 	proofInside problem = "The proof is in a subfolder, beside other files or proofs. Check that subfolder alone, or " +

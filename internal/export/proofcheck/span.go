@@ -79,7 +79,7 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 		out = append(out, proof.Finding{Where: proof.FileProof, What: fmt.Sprintf(format, args...)})
 	}
 	if r.Selection != nil && !r.IsIndexed() && (s.from.text != "" || s.to.text != "") {
-		find("is of a case with only the selected events, so it can lack events of any time")
+		find("is of an export with only the selected events, so it can lack events of any time")
 		return out
 	}
 	// Imports, and events after a corrected clock, can be of any time. They are covered only for the case's own period.

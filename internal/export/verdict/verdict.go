@@ -1,8 +1,7 @@
 // Package verdict has the answer to "can I rely on this proof?", which is the same for every kind of proof. The
 // verifier, the covers, the commands and the console all print it. The method Verdict of proof.Report makes it.
 //
-// Verifiers draw a cover again and compare its bytes. So the words that a released cover prints must stay available
-// for that cover's format.
+// The pool signs new covers, so any sentence can be improved, except for those in oldwords.go.
 package verdict
 
 import (

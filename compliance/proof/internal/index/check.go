@@ -22,7 +22,7 @@ type Ends struct{ Before, Last, After event.Time }
 // events are in the index, and that the index has no other event that the case selects.
 func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, error) {
 	c := &checker{reader: reader{in: proofs}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
-	c.of = "the case"
+	c.of = "the export"
 	c.omitsKind = func(_ byte, kind event.Kind) bool { return scope.OmitsKind(kind) }
 	if err := c.all(scope.subjects(), root); err != nil {
 		return Ends{}, err

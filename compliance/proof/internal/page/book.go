@@ -1,8 +1,8 @@
 // Package page draws the page of a case, for people who have only a browser: index.html, and the conversations in the directory pages.
 //
-// A verifier compares the page of a case byte for byte with what this package draws from the proven events. So for the same events
-// its output must never change: another look, word or limit is another format, as Format2 is. For the same reason it
-// uses neither html/template nor other code that is free to improve.
+// A verifier compares the pages byte for byte with what this package draws from the proven events. So for the same
+// events they must never change: another look, word or limit needs a feature of the proof. For the same reason the
+// package uses neither html/template nor other code that is free to improve. Only cover.go is free to change.
 package page
 
 import (
@@ -39,6 +39,8 @@ type Book struct {
 	Hidden []event.Offset
 	// Mentioned has the names to show below the messages that mention people. It may be nil.
 	Mentioned *mentioned.Names
+	// HasSignedCover is set for every export since release 0.8. Its cover has today's words.
+	HasSignedCover bool
 
 	rooms    map[roomKey]*room
 	order    []*room // by name; what happened in no room is last
@@ -288,6 +290,31 @@ func (b *Book) finish(r *room) error {
 	r.entries, r.weight, b.held = nil, 0, b.held-r.weight
 	return b.put(pagesDir+r.file(len(r.pages)), drawn)
 }
+
+// End draws CoverFile, and the lists that are too long for it.
+func (b *Book) End(f *Facts) error {
+	if b.HasSignedCover {
+		return b.drawCover(f)
+	}
+	return b.drawOldCover(f)
+}
+
+// noun returns what the pages call the export.
+func (b *Book) noun() string {
+	if b.HasSignedCover {
+		return "export"
+	}
+	return "case"
+}
+
+func (b *Book) navigationLabel() string { return strings.ToUpper(b.noun()[:1]) + b.noun()[1:] }
+
+func (b *Book) overviewLink() html {
+	return markup(`<a href="../index.html">Overview of the %s</a>`, b.noun())
+}
+
+// CoverFile is the name of the cover.
+const CoverFile = "index.html"
 
 const pagesDir = "pages/"
 

@@ -24,7 +24,7 @@ func (b *Book) conversation(r *room) []byte {
 		when = "Page " + number(page) + " · " + when
 	}
 	s := newSheet(b.format, r.name+" · "+when)
-	s.line(`<header><nav aria-label="Case"><a href="../index.html">Overview of the case</a>%s</nav>`, join(turn, ""))
+	s.line(`<header><nav aria-label="%s">%s%s</nav>`, b.navigationLabel(), b.overviewLink(), join(turn, ""))
 	s.line(`<h1>%s</h1><p class="dim">%s · Times are UTC</p></header>`, own(r.name), when)
 	s.line("<main>")
 	for today := ""; len(entries) > 0; {
@@ -50,8 +50,9 @@ func (b *Book) conversation(r *room) []byte {
 		entries = entries[max(n, 1):]
 	}
 	s.line("</main>")
-	s.line(`<footer><nav aria-label="Pages">%s</nav><p>This page is proven only after <a href="../index.html#check">a check of the case</a>.</p></footer>`,
-		join(append([]html{`<a href="../index.html">Overview of the case</a>`}, turn...), ""))
+	s.line(`<footer><nav aria-label="Pages">%s</nav><p>This page is proven only after `+
+		`<a href="../index.html#check">a check of the %s</a>.</p></footer>`,
+		join(append([]html{b.overviewLink()}, turn...), ""), b.noun())
 	return s.end()
 }
 
@@ -94,7 +95,8 @@ func (b *Book) entry(s *sheet, r *room, x *entry) {
 	if r.newer[m.ID].id != 0 {
 		class += " old"
 	}
-	s.line(`<div class="%s" id="m%d">%s<div><p>%s%s <small>message %d · event %d</small></p>%s</div></div>`, class, m.ID, at, who, r.tags(x), m.ID, x.offset, b.body(x))
+	s.line(`<div class="%s" id="m%d">%s<div><p>%s%s <small>message %d · event %d</small></p>%s</div></div>`,
+		class, m.ID, at, who, b.tags(r, x), m.ID, x.offset, b.body(x))
 }
 
 // deeds has words for the acts. Any other is shown by its name in the records.
@@ -104,7 +106,7 @@ var deeds = map[string]string{"join": "came in", "part": "left", "read": "read t
 // deed says what somebody did who posted no message.
 func (b *Book) deed(r *room, x *entry) html {
 	if n := strings.LastIndex(x.Text, fmt.Sprintf(" message %d of ", x.About)); x.About != 0 && n >= 0 {
-		return own(x.Text[:n]) + " " + r.refer(x.About, x.About)
+		return own(x.Text[:n]) + " " + b.refer(r, x.About, x.About)
 	}
 	said := markup("%s", cmp.Or(b.move(x), deeds[x.What], "· "+b.kind(x)))
 	text := x.Text
@@ -137,7 +139,7 @@ func fields(notes []contents.Note) html {
 }
 
 // tags says how a message stands to others.
-func (r *room) tags(x *entry) (out html) {
+func (b *Book) tags(r *room, x *entry) (out html) {
 	tag := func(tone string, text html) { out += markup(` <span class="tag%s">%s</span>`, tone, text) }
 	m := x.message
 	if x.hidden {
@@ -148,26 +150,26 @@ func (r *room) tags(x *entry) (out html) {
 	}
 	for _, n := range x.Notes {
 		if id := answered(n); id != 0 {
-			tag("", "Answers "+r.refer(id, m.ID))
+			tag("", "Answers "+b.refer(r, id, m.ID))
 		}
 	}
 	switch old := m.Replaces; {
 	case old.Withdrawn:
-		tag(" warn", "Withdraws "+r.refer(old.MessageID, m.ID))
+		tag(" warn", "Withdraws "+b.refer(r, old.MessageID, m.ID))
 	case old.Any():
-		tag("", "Corrects "+r.refer(old.MessageID, m.ID))
+		tag("", "Corrects "+b.refer(r, old.MessageID, m.ID))
 	}
 	switch next := r.newer[m.ID]; {
 	case next.withdrawn:
-		tag(" warn", "Withdrawn later, in "+r.refer(next.id, m.ID))
+		tag(" warn", "Withdrawn later, in "+b.refer(r, next.id, m.ID))
 	case next.id != 0:
-		tag(" warn", "Corrected later, in "+r.refer(next.id, m.ID))
+		tag(" warn", "Corrected later, in "+b.refer(r, next.id, m.ID))
 	}
 	return out
 }
 
 // refer names a message in another one, with a link if its page is known.
-func (r *room) refer(id, from uint64) html {
+func (b *Book) refer(r *room, id, from uint64) html {
 	switch page := r.places[id]; {
 	case page == len(r.pages):
 		return markup(`<a href="#m%d">message %d</a>`, id, id)
@@ -179,7 +181,7 @@ func (r *room) refer(id, from uint64) html {
 	if r.omitted != nil {
 		return r.omitted.refer(id)
 	}
-	return markup("message %d, which is not in this case", id)
+	return markup("message %d, which is not in this %s", id, b.noun())
 }
 
 // body draws what a message says.
@@ -201,7 +203,7 @@ func (b *Book) body(x *entry) html {
 	}
 	for _, l := range m.Links {
 		if l.Kind == event.LinkFile {
-			out, files = append(out, attachment(l, b.files[files[0]])), files[1:]
+			out, files = append(out, b.attachment(l, b.files[files[0]])), files[1:]
 		} else if l.Name != "" && l.Name != l.URI || !strings.Contains(m.Text, l.URI) {
 			add(`<p class="fields">Link: %s (%s)</p>`, own(l.Name), own(l.URI))
 		}
@@ -239,10 +241,11 @@ func removed(by *event.Head) html {
 }
 
 // attachment draws a link of a message to a file; f is nil if the case lacks its content.
-func attachment(l event.Link, f *file) html {
+func (b *Book) attachment(l event.Link, f *file) html {
 	name := cmp.Or(l.Name, "A file without a name")
 	if f == nil {
-		return markup(`<p class="file">%s <span class="dim">%s · its content is not in this case</span></p>`, own(name), size(l.Size))
+		return markup(`<p class="file">%s <span class="dim">%s · its content is not in this %s</span></p>`,
+			own(name), size(l.Size), b.noun())
 	}
 	where := html("")
 	if f.name != l.Name || !f.harmless() {

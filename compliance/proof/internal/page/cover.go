@@ -1,95 +1,39 @@
 package page
 
+// This file has the words of new covers. The pool signs a cover, and no verifier compares its words, so they are free to
+// change. Only the lists with pages of their own must stay; see lists.go.
+
 import (
 	"cmp"
-	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
-// Facts is what the verifier has found out about a case as a whole.
-type Facts struct {
-	Key     string // name and hash of the key that signed
-	Size    int64  // of the checkpoint
-	Root    string
-	Adapter string
+// generator is what a new cover names as its maker.
+const generator = "parley"
 
-	Rooms        []event.RoomID
-	People       []event.Principal
-	During       event.Tenures
-	Since, Until event.Time
-	ByPosting    bool
-
-	Selection bool // it has only the selected events
-	Vouched   int  // of these, only the signature of the case vouches for
-	Unsalted  int  // events from before format 0.3
-	Unshown   int  // events that the format cannot have
-	Withheld  int  // searches without their words
-	Unheld    int  // erased messages that may have been under a hold
-
-	Earlier, CorrectedLater, ImportedLater int // messages
-	FilesRemoved, FilesLacking             int
-
-	// Only in Format2.
-	Groups               []Group
-	EarlierOwners        []EarlierOwner
-	WithConversations    bool
-	Conversations        int // direct conversations that the case has
-	UnknownConversations int // that it lacks, and of which the log does not name every member
-
-	// Only in Format3.
-	WithheldRooms   []WithheldRoom
-	WithheldOutside int // events outside of rooms
-	FilesElsewhere  int // that were uploaded in other rooms; not among FilesLacking
-
-	WithRooms             bool
-	ReceivedInRooms       int // messages by others, outside of direct conversations
-	ImportedConversations int // among the Conversations
-
-	Indexed     bool // it is a Selection, and the pool's index shows that no selected event is missing
-	WithoutPath int  // messages that only the index shows to be in the log
-
-	Needs06 bool            // its events need a newer verifier than the format of the page does
-	Needs07 bool            // the same for version 0.7
-	Verdict verdict.Verdict // from Format4 on
-	Culled  Culled          // from Format5 on
-}
-
-// A list with more than coverRows rows has pages of its own, of listRows each.
-const (
-	coverRows = 100
-	listRows  = 1000
-)
-
-// End draws index.html.
-func (b *Book) End(f *Facts) error {
+// drawCover draws the cover of an export.
+func (b *Book) drawCover(f *Facts) error {
 	pool := strings.TrimSuffix(f.Key[:strings.LastIndex(f.Key, "+")], "/parley")
-	s := newSheet(b.format, "Case from "+pool)
-	s.line(`<header><p class="over">Export of chat records</p><h1>Case from %s</h1>`, own(pool))
-	s.line(`<p class="dim">Unpack the whole zip file before you follow a link. The pages need no network, and run no scripts.</p></header>`)
+	s := newSheet(generator, "eDiscovery export from "+pool)
+	s.line(`<header><p class="over">Chat records</p><h1>eDiscovery export from %s</h1>`, own(pool))
+	s.line(`<p class="dim">Unpack the whole zip file before you follow a link. ` +
+		`The pages need no network, and run no scripts.</p></header>`)
 	s.line("<main>")
-	if PrintsVerdict(b.format) {
-		writeVerdict(s, &f.Verdict)
-	}
-	rooms := 0
-	for _, r := range b.order {
-		rooms += min(r.messages, 1)
-	}
-	s.line(`<ul class="figures">`)
-	for _, x := range b.figures(f.Culled, rooms) {
-		n, what, _ := strings.Cut(x, " ")
-		s.line("<li><b>%s</b> %s</li>", n, what)
-	}
-	s.line("</ul>")
-	b.chosen(s, f)
-	if PrintsVerdict(b.format) {
-		writeList(s, verdict.SelectionTitle, f.Verdict.Selection)
-	}
-	if err := b.list(s, b.withOmissions(b.roomList())); err != nil {
+	drawResult(s, &f.Verdict)
+	drawFigures(s, b.exportFigures(f.Culled))
+	s.line("<h2>What was selected</h2><dl>")
+	b.drawPeople(s, f)
+	b.drawRoomsAndTime(s, f)
+	drawCulling(s, f.Culled)
+	s.line("</dl>")
+	writeList(s, verdict.SelectionTitle, f.Verdict.Selection)
+	rooms := b.withOmissions(b.roomList())
+	rooms.none = "The export produces nothing that happened in a room."
+	if err := b.list(s, rooms); err != nil {
 		return err
 	}
 	b.writeRoomsWithoutPages(s)
@@ -98,216 +42,208 @@ func (b *Book) End(f *Facts) error {
 			return err
 		}
 	}
-	if PrintsVerdict(b.format) {
-		writeCheck(s, b.format == Format5 || f.Needs07, &f.Verdict)
-	} else {
-		b.proven(s, f)
-		b.check(s, f)
-	}
+	drawHowToCheck(s, &f.Verdict)
 	s.line("</main>")
-	s.line(`<footer><p>Signed with the key %s, when the log had %s events. Their root hash is <code>%s</code>. The folder <code>proof</code> has the proof, and the records as %s.</p></footer>`,
+	s.line(`<footer><p>Signed with the key %s, when the audit log had %s events. Their root hash is <code>%s</code>. `+
+		`The folder <code>proof</code> contains the proof, and the records as %s.</p></footer>`,
 		own(f.Key), number(int(f.Size)), f.Root, f.Adapter)
-	return b.put("index.html", s.end())
+	return b.put(CoverFile, s.end())
 }
 
-// chosen says what the case selects.
-func (b *Book) chosen(s *sheet, f *Facts) {
-	var people, rooms []html
-	addresses, placeholders := b.splitPlaceholders(f)
-	for _, p := range addresses {
-		var periods []string
-		for _, t := range f.During {
-			if t.Address == p && !t.Always() {
-				periods = append(periods, period(t.From, t.To))
-			}
+// Cover returns the cover of a report.
+func (d *Document) Cover(v *verdict.Verdict) []byte {
+	s := newSheet(generator, d.Title)
+	s.line(`<header><p class="over">%s</p><h1>%s</h1>`, d.Kind, d.Title)
+	for _, sentence := range d.Summary {
+		s.line(`<p>%s</p>`, sentence)
+	}
+	s.line(`</header><main>`)
+	drawResult(s, v)
+	writeList(s, verdict.SelectionTitle, v.Selection)
+	drawFigures(s, d.Figures)
+	for _, section := range d.Sections {
+		writeList(s, section.Title, section.Lines)
+	}
+	if d.Text != "" {
+		s.line(`<h2>The report</h2><pre><code>%s</code></pre>`, escape(d.Text, true))
+	}
+	drawHowToCheck(s, v)
+	s.line(`</main>`)
+	return s.end()
+}
+
+func drawResult(s *sheet, v *verdict.Verdict) {
+	class := "no"
+	if v.Result == verdict.Proven && !v.Has(verdict.TrialCopy) {
+		class = "yes"
+	}
+	s.line(`<div class="columns"><section id="verdict" class="%s"><h2>What your check should say</h2>`, class)
+	result, rest, _ := strings.Cut(v.Summary, ". ")
+	s.line("<p><b>%s.</b> %s</p>", result, rest)
+	if len(v.Gaps) > 0 {
+		s.line(`<ol aria-label="%s">`, verdict.GapsTitle)
+		for _, gap := range v.Gaps {
+			s.line(`<li data-gap="%s">%s</li>`, gap.Kind, gap.Text)
 		}
-		if people = append(people, own(p.Address())+placeholderNote(p, placeholders)); len(periods) > 0 {
-			people[len(people)-1] += markup(` <span class="dim">(with this address %s)</span>`, strings.Join(periods, ", and "))
+		s.line("</ol>")
+	}
+	s.line(`<p class="dim">Anybody can write a page like this one. ` +
+		`Rely on it only after you have <a href="#check">checked it yourself</a>.</p></section></div>`)
+}
+
+func drawFigures(s *sheet, figures []Figure) {
+	if len(figures) == 0 {
+		return
+	}
+	s.line(`<ul class="figures">`)
+	for _, figure := range figures {
+		s.line(`<li><b>%s</b> %s</li>`, number(figure.Value), figure.Name)
+	}
+	s.line(`</ul>`)
+}
+
+func (b *Book) exportFigures(c Culled) []Figure {
+	figure := func(n int, one, many string) Figure {
+		if n == 1 {
+			return Figure{Name: one, Value: n}
+		}
+		return Figure{Name: many, Value: n}
+	}
+	roomsWithMessages := 0
+	for _, r := range b.order {
+		roomsWithMessages += min(r.messages, 1)
+	}
+	rooms := figure(roomsWithMessages, "room with messages", "rooms with messages")
+	files := figure(len(b.shared), "file", "files")
+	if c.Plan == nil {
+		authors := figure(len(b.people), "author", "authors")
+		return []Figure{figure(b.messages, "message", "messages"), rooms, authors, files}
+	}
+	figures := []Figure{figure(b.messages, "message produced", "messages produced")}
+	if c.Terms != "" {
+		figures = append(figures, Figure{Name: "only listed", Value: c.ListedMessages})
+	}
+	if c.WithheldMessages > 0 {
+		figures = append(figures, Figure{Name: "withheld", Value: c.WithheldMessages})
+	}
+	return append(figures, rooms, files)
+}
+
+// drawRow adds a row to the list of what was selected, unless it has no value.
+func drawRow(s *sheet, term string, value html) {
+	if value != "" {
+		s.line("<dt>%s</dt><dd>%s</dd>", term, value)
+	}
+}
+
+func (b *Book) drawPeople(s *sheet, f *Facts) {
+	var people, groups, owners []html
+	addresses, placeholders := b.splitPlaceholders(f)
+	for _, address := range addresses {
+		people = append(people, own(address.Address())+placeholderNote(address, placeholders)+tenureNote(address, f))
+	}
+	drawRow(s, "People", cmp.Or(join(people, ", "), "Everybody"))
+	writePlaceholders(s, addresses, placeholders)
+	for _, g := range f.Groups {
+		groups = append(groups, markup(`%s <span class="dim">(%s during the period)</span>`,
+			own(g.Name), count(g.Members, "member", "members")))
+	}
+	drawRow(s, "Groups", join(groups, ", "))
+	if f.WithConversations {
+		drawRow(s, "Also", markup("What others wrote to them in direct conversations: %s",
+			count(f.Conversations, "conversation", "conversations")))
+	}
+	if f.WithRooms {
+		drawRow(s, "Also", markup("What they received or read in rooms: %s by others",
+			count(f.ReceivedInRooms, "message", "messages")))
+	}
+	for _, owner := range f.EarlierOwners {
+		owners = append(owners, describeEarlierOwner(owner))
+	}
+	drawRow(s, "Left out", join(owners, "<br>"))
+}
+
+// tenureNote says when a selected person had an address, unless they always had it.
+func tenureNote(address event.Principal, f *Facts) html {
+	var periods []string
+	for _, t := range f.During {
+		if t.Address == address && !t.Always() {
+			periods = append(periods, period(t.From, t.To))
 		}
 	}
+	if len(periods) == 0 {
+		return ""
+	}
+	return markup(` <span class="dim">(with this address %s)</span>`, strings.Join(periods, ", and "))
+}
+
+func describeEarlierOwner(o EarlierOwner) html {
+	line := markup("<b>An earlier owner of %s</b>", own(o.Had))
+	if o.Name != "" {
+		line += markup(", called %s", own(o.Name))
+	}
+	if o.Until != 0 {
+		line += markup(", until %s", moment(o.Until))
+	}
+	if o.Address != "" {
+		line += markup(`. <span class="dim">To get these messages, ask for %s</span>`, own(o.Address.Address()))
+	}
+	return line
+}
+
+func (b *Book) drawRoomsAndTime(s *sheet, f *Facts) {
+	var rooms, withheld []html
 	for _, id := range f.Rooms {
 		rooms = append(rooms, own(b.roomName(id)))
 	}
-	s.line(`<h2>What was chosen</h2><dl>`)
-	s.line("<dt>People</dt><dd>%s</dd>", cmp.Or(join(people, ", "), "Everybody"))
-	writePlaceholders(s, addresses, placeholders)
-	writeCustodians(s, f)
-	s.line("<dt>Rooms</dt><dd>%s</dd>", cmp.Or(join(rooms, ", "), "All rooms"))
-	writeWithheld(s, f)
-	when := cmp.Or(period(f.Since, f.Until), "all that the log had at the export")
-	s.line("<dt>Time</dt><dd>%s</dd>%s</dl>", strings.ToUpper(when[:1])+when[1:], f.Culled.choice())
-}
-
-func period(from, to event.Time) string {
-	var out []string
-	if from != 0 {
-		out = append(out, "from "+moment(from))
+	drawRow(s, "Rooms", cmp.Or(join(rooms, ", "), "All rooms"))
+	for _, room := range f.WithheldRooms {
+		withheld = append(withheld, markup("<b>%s</b> in the room <code>%s</code>",
+			count(room.Messages, "message", "messages"), string(room.Room)))
 	}
-	if to != 0 {
-		out = append(out, "until "+moment(to))
+	drawRow(s, "Withheld", join(withheld, "<br>"))
+	when := cmp.Or(period(f.Since, f.Until), "all that the audit log contained at the export")
+	drawRow(s, "Time", markup("%s", strings.ToUpper(when[:1])+when[1:]))
+}
+
+func drawCulling(s *sheet, c Culled) {
+	if c.Plan == nil {
+		return
 	}
-	return strings.Join(out, " ")
-}
-
-// list is a table. row draws a row for a page from which up leads to the top.
-type list struct {
-	name, title string
-	head, none  html
-	rows        int
-	row         func(i int, up string) html
-}
-
-func (b *Book) roomList() list {
-	return list{"rooms", "Conversations", `<th>Room</th><th>Time</th><th class="number">Messages</th>`, "The case has nothing that happened in a room.", len(b.order), func(i int, up string) html {
-		r := b.order[i]
-		all, pages := r.pages[0], []html{}
-		for n, p := range r.pages {
-			all = span{min(all.from, p.from), max(all.to, p.to)}
-			pages = append(pages, markup(`<li><a href="%s">%s</a></li>`, up+pagesDir+r.file(n+1), p))
-		}
-		when := markup("%s", all)
-		if len(pages) > 1 {
-			when = markup("<details><summary>%s, on %s pages</summary><ol>%s</ol></details>", when, number(len(pages)), join(pages, ""))
-		}
-		messages := number(r.messages)
-		if r.id == "" {
-			messages = ""
-		}
-		return markup(`<td><a href="%s">%s</a></td><td>%s</td><td class="number">%s</td>`, up+pagesDir+r.file(1), own(r.name), when, messages)
-	}}
-}
-
-func (b *Book) fileList() list {
-	return list{"files", "Files", `<th>Name in the folder files</th><th>SHA-256</th><th class="number">Size</th>`, "", len(b.shared), func(i int, up string) html {
-		f, bytes := b.shared[i], ""
-		name, sum := f.link(up, f.name), fmt.Sprintf("%x", f.sha256)
-		if !f.harmless() {
-			name += `<p class="fields">No link, because a file of this type may run a program</p>`
-		}
-		if f.size > 0 {
-			bytes = size(f.size)
-		}
-		return markup(`<td>%s</td><td class="hash"><code>%s<wbr>%s</code></td><td class="number">%s</td>`, name, sum[:len(sum)/2], sum[len(sum)/2:], bytes)
-	}}
-}
-
-func (b *Book) peopleList() list {
-	all := slices.Sorted(maps.Keys(b.people))
-	return list{"authors", "Authors", `<th>Name</th><th>Address</th><th class="number">Messages</th>`, "", len(all), func(i int, _ string) html {
-		a := b.people[all[i]]
-		return markup(`<td>%s</td><td>%s</td><td class="number">%s</td>`,
-			own(a.name), a.addressCell(all[i]), number(a.messages))
-	}}
-}
-
-// list draws a list on the cover, or on pages to which the cover leads.
-func (b *Book) list(cover *sheet, l list) error {
-	table := func(s *sheet, from, to int, up string) {
-		s.line(`<table aria-label="%s"><thead><tr>%s</tr></thead><tbody>`, l.title, l.head)
-		for i := from; i < to; i++ {
-			s.line("<tr>%s</tr>", l.row(i, up))
-		}
-		s.line("</tbody></table>")
+	link := func(name string) html { return markup(`<a href="proof/%s">%s</a>`, name, name) }
+	if c.Terms != "" {
+		drawRow(s, "Terms", markup("<code>%s</code>", own(c.Terms)))
+		drawRow(s, "Listed", markup("%s, with author and time in %s",
+			count(c.ListedMessages, "message", "messages"), link(culling.FileListed)))
 	}
-	switch {
-	case l.rows == 0 && l.none == "":
-	case l.rows == 0:
-		cover.line("<h2>%s</h2><p>%s</p>", l.title, l.none)
-	case l.rows <= coverRows:
-		cover.line("<h2>%s</h2>", l.title)
-		table(cover, 0, l.rows, "")
-	default:
-		cover.line("<h2>%s</h2><ul>", l.title)
-		for from := 0; from < l.rows; from += listRows {
-			to, name := min(from+listRows, l.rows), fmt.Sprintf("%s%s-%d.html", pagesDir, l.name, from/listRows+1)
-			title := fmt.Sprintf("%s %s to %s", l.title, number(from+1), number(to))
-			cover.line(`<li><a href="%s">%s</a></li>`, name, title)
-			s := newSheet(b.format, title)
-			s.line(`<header><nav aria-label="Case"><a href="../index.html">Overview of the case</a></nav><h1>%s</h1></header><main>`, title)
-			table(s, from, to, "../")
-			s.line("</main>")
-			if err := b.put(name, s.end()); err != nil {
-				return err
-			}
-		}
-		cover.line("</ul>")
+	if c.WithheldMessages > 0 {
+		drawRow(s, "Withheld", markup("%s, with recipients and reasons in %s",
+			count(c.WithheldMessages, "message", "messages"), link(culling.FilePrivilegeLog)))
 	}
-	return nil
 }
 
-// proven says what a check proves, and what it does not, in the formats before Format4.
-func (b *Book) proven(s *sheet, f *Facts) {
-	item := func(applies bool, text html) {
-		if applies {
-			s.line("<li>%s</li>", text)
-		}
-	}
-	counted := func(n int, text html) { item(n > 0, markup(text, number(n))) }
-	s.line(`<div class="columns"><section class="yes"><h2>What a check proves</h2><ul>`)
-	isComplete := !f.Selection || f.Indexed
-	item(isComplete && len(f.WithheldRooms) == 0, "<b>Nothing is missing.</b> "+
-		"The case has every event of the chosen people, rooms and time that the server has recorded.")
-	item(isComplete && len(f.WithheldRooms) > 0, "<b>Only what is withheld is missing.</b> "+
-		"The case has every other event of the chosen people, rooms and time that the server has recorded.")
-	item(true, "<b>Nothing was added or changed.</b> Each text, author, time and file is as the server recorded it, and each message keeps all its versions of that time.")
-	item(true, "<b>These pages say the same.</b> The check draws them again from the proven events, and compares each character.")
-	s.line(`</ul></section><section class="no"><h2>What it does not prove</h2><ul>`)
-	item(!isComplete, "<b>That this is all.</b> This case tells nothing of other events, so it cannot show that none "+
-		"is missing. Names and removals rest on the server’s signature alone.")
-	unprovenIndex(s, f)
-	item(true, "<b>Who sat at the keyboard.</b> The server knows accounts, and its own clock.")
-	item(true, "<b>That the right things were chosen.</b> Compare the choice above with what you asked for.")
-	item(true, "<b>That the server’s owner never signed another history.</b> Only a checkpoint that you kept from before, or the signature of a witness, shows that.")
-	item(b.imported > 0, "<b>Who wrote imported messages.</b> The log shows only who imported them.")
-	b.unprovenCustodians(s, f)
-	unprovenWithheld(s, f)
-	s.line(`</ul></section></div><h2>Good to know</h2><ul>`)
-	item(len(f.People) > 0 && !f.WithConversations,
-		"The case has what the chosen people did and wrote. What others answered is not in it.")
-	item(f.WithRooms, "The case has what the chosen people did and wrote, and what they received or read. "+
-		"A person receives a message by belonging to its room or by being mentioned, and need not have seen it.")
-	item(f.WithConversations && !f.WithRooms, "The case has what the chosen people did and wrote, and what "+
-		"others wrote in their direct conversations. What others wrote in rooms is not in it.")
-	item(true, "Each correction and each withdrawal counts as a message.")
-	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")
-	counted(f.Unheld, "Removed messages of which only the server’s signature says that no legal hold kept them: <b>%s</b>.")
-	counted(b.imported, "Messages that were imported from another system: <b>%s</b>. Within a page they stand at the time of their posting, and the pages are in the order of the import.")
-	item(f.ByPosting, "Imported messages were chosen by the time of their posting. "+
-		"Only the server’s signature says that no more were imported later.")
-	counted(f.ImportedLater, "Messages of this time that were imported after it, and are not in the case: <b>%s</b>.")
-	counted(f.CorrectedLater, "Corrections and withdrawals of these messages that came after this time, and are not in the case: <b>%s</b>.")
-	counted(f.Earlier, "Corrections and withdrawals of messages from before this time: <b>%s</b>.")
-	counted(f.FilesRemoved, "Files that were removed before the export: <b>%s</b>.")
-	counted(f.FilesElsewhere, "Files that these messages link to, and that are not in the case because they were "+
-		"uploaded in other rooms: <b>%s</b>. An export of those rooms has them.")
-	counted(f.WithheldOutside, "Events outside of rooms that are withheld, because their texts can name or quote a "+
-		"withheld room: <b>%s</b>.")
-	counted(f.FilesLacking, "Other files whose contents are not in the case: <b>%s</b>.")
-	counted(f.Withheld, "Searches whose words are withheld, because they were also in other rooms: <b>%s</b>.")
-	counted(f.Unshown, "Events that the format of the records cannot have, such as changes of settings: <b>%s</b>.")
-	counted(f.Vouched, "Events for which only the server’s signature of the case vouches: <b>%s</b>.")
-	counted(f.WithoutPath, "Messages that only the index shows to be in the log, because they are next to "+
-		"events from before version 0.3: <b>%s</b>.")
-	item(true, "What the servers did by themselves outside of rooms is not on these pages.")
-	item(!f.Selection, "To show that nothing is missing, the folder <code>proof</code> also tells who did what and when in all other rooms, and who their members are.")
-	item(!f.Selection && f.Unsalted > 0, markup("It has events from before version 0.3: <b>%s</b>. These give away names and topics, and confirm a guess of a message.", number(f.Unsalted)))
-	s.line("</ul>")
-}
-
-func (b *Book) check(s *sheet, f *Facts) {
-	version := map[string]string{Format: "0.3", Format2: "0.4", Format3: "0.5"}[b.format]
-	if f.Needs06 {
-		version = "0.6"
-	}
-	if f.Needs07 {
-		version = "0.7"
-	}
-	s.line(`<section id="check"><h2>How to check it</h2><p>Anybody can write a page like this one. Trust it only after this check, which needs no network.</p><ol>`)
-	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that runs it, and not together with this case. "+
-		"Whoever forges a case can also forge a key that fits it. That is why the key is not in here. The key that signed is called %s.</li>", markup("<code>%s</code>", f.Key))
-	s.line("<li><b>Get the program</b> <code>parley-verify</code>, version %s or later, "+
-		"from a source that you trust. It is a part of the open chat server parley.</li>", version)
-	s.line("<li><b>Run it</b> with the zip file, or with the folder that you unpacked and read:<pre><code>parley-verify --key pool.vkey CASE.zip</code></pre></li>")
-	s.line("<li><b>Read its answer.</b> It must begin with the word <code>proven</code>, and says what is proven only in part. Otherwise each line names a file and what is wrong with it. Keep your own notes outside of the folder, because they count as added files.</li>")
+// drawHowToCheck says how to check a proof without trusting its sender, and what even that leaves open.
+func drawHowToCheck(s *sheet, v *verdict.Verdict) {
+	s.line(`<section id="check"><h2>How to check it</h2><ol>`)
+	s.line("<li><b>Get the verifier, but not from the sender</b>, because a forged verifier accepts anything. " +
+		"It is one file, <code>parley-verify.html</code>, version 0.8 or later. Ask your own IT staff to take it " +
+		"from a package of the open-source chat server parley, or to build it from parley’s source code with " +
+		"<code>make verifier</code>.</li>")
+	s.line("<li><b>Check any other copy before you use it.</b> With the same versions of parley and Go, that build " +
+		"always gives the same file. Get its checksum, in <code>parley-verify.SHA256SUMS</code>, from somebody " +
+		"other than the sender. It must match the output of " +
+		"<code>certutil -hashfile parley-verify.html SHA256</code> on Windows, " +
+		"or <code>shasum -a 256 parley-verify.html</code> on macOS and Linux.</li>")
+	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that "+
+		"runs the server, and not together with this proof: a forger can also forge a key. "+
+		"The key that signed is called <code>%s</code>.</li>", v.Key)
+	s.line("<li><b>Open the verifier in your browser</b>, and drop the zip file and the key on it. " +
+		"It needs no network and no installation. The command gives the same answer:" +
+		"<pre><code>parley-verify --key pool.vkey FILE.zip</code></pre></li>")
+	s.line("<li><b>Compare its answer with the top of this page.</b> Its words can differ, and the verifier’s " +
+		"answer counts. Have the organisation confirm the key’s fingerprint, for example by telephone. " +
+		"Keep your own notes outside the folder, because they count as added files.</li>")
 	s.line("</ol></section>")
+	writeList(s, verdict.VouchedTitle, v.Vouched)
+	writeList(s, verdict.DetailsTitle, v.Details)
 }

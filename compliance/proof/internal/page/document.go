@@ -9,10 +9,11 @@ type Document struct {
 	Figures             []Figure
 	Sections            []Section
 
+	Text string // a report that keeps its lines
+
 	// Only in Format4.
 	Verdict *verdict.Verdict
-	Text    string // a report that keeps its lines
-	Needs07 bool   // its events need the verifier of version 0.7
+	Needs07 bool // its events need the verifier of version 0.7
 }
 
 // Figure is a number at the top of a Document.
@@ -25,9 +26,11 @@ type Figure struct {
 type Section struct {
 	Title string
 	Lines []string
+	// IsProse says that the lines explain the report, and list nothing that follows from its events.
+	IsProse bool
 }
 
-// HTML returns the page.
+// HTML returns the page of a report of an old format.
 func (d *Document) HTML() []byte {
 	s := newSheet(d.Format, d.Title)
 	s.line(`<header><p class="over">%s</p><h1>%s</h1>`, d.Kind, d.Title)
@@ -37,7 +40,7 @@ func (d *Document) HTML() []byte {
 	s.WriteString(`</header><main>`)
 	if d.Verdict != nil {
 		writeVerdict(s, d.Verdict)
-		writeList(s, verdict.SelectionTitle, d.Verdict.Selection)
+		writeList(s, oldSelectionTitle, d.Verdict.Selection)
 	}
 	s.line(`<ul class="figures">`)
 	for _, figure := range d.Figures {

@@ -59,9 +59,12 @@ func TestHostileNames(t *testing.T) {
 }
 
 // draw returns the files of a case with n messages, which say makes.
-func draw(t *testing.T, n int, nameOf func(event.RoomID) string, say func(i int) (*event.Head, contents.Entry)) (files map[string]string, held int) {
+func draw(t *testing.T, n int, hasSignedCover bool, nameOf func(event.RoomID) string,
+	say func(i int) (*event.Head, contents.Entry),
+) (files map[string]string, held int) {
 	t.Helper()
 	b, files := New(), map[string]string{}
+	b.HasSignedCover = hasSignedCover
 	for i := range n {
 		e, x := say(i)
 		b.Learn(e, []contents.Entry{x})
@@ -96,7 +99,8 @@ func post(i int, room event.RoomID, name string, p *event.Posted) (*event.Head, 
 
 // Whatever people write, the pages have only the elements and attributes of this package, and nothing turns the text around it.
 func TestTextStaysText(t *testing.T) {
-	files, _ := draw(t, 400, func(id event.RoomID) string { return string(id) }, func(i int) (*event.Head, contents.Entry) {
+	nameOf := func(id event.RoomID) string { return string(id) }
+	files, _ := draw(t, 400, true, nameOf, func(i int) (*event.Head, contents.Entry) {
 		r := rand.New(rand.NewPCG(3, uint64(i)))
 		e, x := post(i, event.RoomID("r"+hostile(r)), hostile(r), &event.Posted{MessageID: uint64(i + 1), Text: hostile(r), Title: hostile(r), Links: []event.Link{
 			{Kind: event.LinkFile, URI: fmt.Sprint("f", i), Name: hostile(r) + ".png"}, {URI: "javascript:" + hostile(r), Name: hostile(r)}}})
@@ -106,7 +110,8 @@ func TestTextStaysText(t *testing.T) {
 		return e, x
 	})
 	tags := regexp.MustCompile(`</?(a|b|bdi|code|d[dlt]|details|div|footer|h[12]|header|img|li|main|nav|[ou]l|p|pre|section|small|span|summary|t[dhr]|table|tbody|thead|time|wbr|body|html)` +
-		`( (alt|aria-label|class|datetime|dir|id|rel)="[^"<>]*"| (href|src)="(\.\./)?(index\.html(#check)?|files/[\w%.-]+|(pages/)?[\w-]+\.html)")*>`)
+		`( (alt|aria-label|class|datetime|dir|id|rel)="[^"<>]*"| href="#check"|` +
+		` (href|src)="(\.\./)?(index\.html(#check)?|files/[\w%.-]+|(pages/)?[\w-]+\.html)")*>`)
 	for name, page := range files {
 		head, body, _ := strings.Cut(page, "</style>\n</head>\n")
 		if rest := tags.ReplaceAllString(body, ""); strings.ContainsAny(rest, "<>\"\x00\u202e") || strings.Contains(rest, "%!") || !utf8.ValidString(page) || strings.Contains(head, "<script") {
@@ -123,7 +128,8 @@ func TestTextStaysText(t *testing.T) {
 func TestLargeCase(t *testing.T) {
 	const n = 24_000
 	long := strings.Repeat("word ", 300)
-	files, held := draw(t, n, func(id event.RoomID) string { return "Room " + string(id) }, func(i int) (*event.Head, contents.Entry) {
+	nameOf := func(id event.RoomID) string { return "Room " + string(id) }
+	files, held := draw(t, n, false, nameOf, func(i int) (*event.Head, contents.Entry) {
 		p, room := &event.Posted{MessageID: uint64(i + 1), Text: long}, event.RoomID(fmt.Sprint(i%1101))
 		if i%4 == 0 {
 			room, p.Text = "busy", "short"

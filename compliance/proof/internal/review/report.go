@@ -9,14 +9,10 @@ import (
 	"maps"
 	"slices"
 
-	"parley/compliance/proof/internal/page"
 	verdicts "parley/internal/export/verdict"
 	"parley/internal/text/plain"
 	"parley/log/event"
 )
-
-// Format is the name of the format in proof.json and on the page.
-const Format = "parley-supervision/1"
 
 // closingGraceSeconds is how long after its end a period with messages may still be open.
 const closingGraceSeconds = 60 * 60
@@ -30,7 +26,8 @@ type Report struct {
 	Lost     []event.Period // in restores and recoveries
 	Limits   []verdicts.Gap // all other gaps
 	Text     string
-	Files    []File
+	Cover    []byte         // from PrintVerdict
+	Files    []File         // that a verifier compares
 	Labels   []event.Offset // the events whose labels it needs, ascending. Those from before format 0.3 have none
 
 	Violations  int  // items whose latest verdict is a violation. Reported messages are no items
@@ -70,7 +67,7 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 	r.QueuesFiles = slices.ContainsFunc(r.periods, func(p *period) bool { return p.Files }) ||
 		slices.ContainsFunc(r.items, (*Item).isForFile) // the first messages can precede the first period's opening
 	r.findGaps()
-	document := r.document()
+	document := r.oldDocument()
 	r.Text = plainText(document)
 	r.Files = []File{
 		{"index.html", content(document.HTML())},
@@ -91,20 +88,18 @@ func (r *Report) RestateLosses(warnings []string) {
 	r.Gaps = slices.Concat(r.Gaps[:len(r.Gaps)-len(r.Lost)], warnings)
 }
 
-// PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
-// The page and the text then also count the violations.
-func (r *Report) PrintVerdict(v verdicts.Verdict, needs07 bool) {
-	r.hasCover = true
+// PrintVerdict sets Cover and Text in today's words. The pool signs both, so they leave Files. The verdict has the
+// warnings among its gaps.
+func (r *Report) PrintVerdict(v verdicts.Verdict) {
+	r.hasCover, r.Files = true, r.Files[2:]
 	r.Text = plainText(r.document())
-	r.Files[1].Write = content([]byte(r.Text))
 	withoutWarnings := *r
 	withoutWarnings.Gaps = nil
 	document := withoutWarnings.document()
-	document.Format, document.Verdict, document.Needs07 = page.Format4, &v, needs07
 	document.Title = "Supervision " + plain.Quote(r.Name) // COMPLETE would contradict a verdict with gaps
 	howToCheck := &document.Sections[len(document.Sections)-1]
 	howToCheck.Title, howToCheck.Lines = "The other files", howToCheck.Lines[1:]
-	r.Files[0].Write = content(document.HTML())
+	r.Cover = document.Cover(&v)
 }
 
 func content(b []byte) func(io.Writer) error {

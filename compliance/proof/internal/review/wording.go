@@ -1,7 +1,7 @@
 package review
 
-// This file has the words of the page and of report.txt. Verifiers compare both byte for byte, so any change is a new
-// format.
+// This file has the words of the cover and of report.txt. Verifiers compare the figures and the lines of the lists, so
+// a change there needs a feature of the proof. The titles, the summary and the sections with IsProse are free to change.
 
 import (
 	"cmp"
@@ -36,7 +36,7 @@ func (r *Report) document() *page.Document {
 		reason += " See the warnings."
 	}
 	sections := []page.Section{
-		{Title: "Warnings", Lines: r.Gaps},
+		{Title: "Warnings", Lines: r.Gaps, IsProse: true},
 		{Title: "Broken rules", Lines: shorten(c.faults, "")},
 		{Title: "Items that wait for a verdict", Lines: shorten(r.waitingLines(), " in items.csv")},
 		{Title: "Violations", Lines: shorten(r.violationLines(), " in items.csv")},
@@ -48,16 +48,16 @@ func (r *Report) document() *page.Document {
 		{Title: "Authors whom no supervision covered", Lines: shorten(r.unsupervisedLines(), " in unsupervised.csv")},
 		{Title: "Files that the supervised people uploaded", Lines: r.fileLines()},
 		{Title: "In the whole pool", Lines: r.poolLines()},
-		{Title: "What this report cannot prove", Lines: r.limitLines()},
-		{Title: "What it reveals", Lines: r.revealedLines()},
-		{Title: "How to check it", Lines: []string{
+		{Title: "What this report cannot prove", Lines: r.limitLines(), IsProse: true},
+		{Title: "What it reveals", Lines: r.revealedLines(), IsProse: true},
+		{Title: "How to check it", IsProse: true, Lines: []string{
 			"Trust this report only after this check, which needs no network: parley-verify --key pool.vkey FILE.zip",
 			"items.csv lists every item, and verdicts.csv every verdict.",
 			"The draw follows from periods.csv and population.csv: parley manual reference/supervision-format",
 		}},
 	}
 	return &page.Document{
-		Format: Format, Kind: "Report of a supervisory review",
+		Kind:  "Report of a supervisory review",
 		Title: fmt.Sprintf(`%s: supervision "%s"`, result, c.name),
 		Summary: []string{
 			reason,
@@ -77,8 +77,12 @@ func plainText(d *page.Document) string {
 	}
 	for _, section := range d.Sections {
 		lines = append(lines, "", section.Title)
+		start := "  "
+		if section.IsProse {
+			start = "- "
+		}
 		for _, line := range section.Lines {
-			lines = append(lines, "  "+line)
+			lines = append(lines, start+line)
 		}
 	}
 	for i, line := range lines {
@@ -226,7 +230,7 @@ func (r *Report) reviewerLines() (lines []string) {
 	return lines
 }
 
-// changeLines tells of the settings that were in force when the periods began, and of the changes during them.
+// changeLines lists the settings that were in force when the periods began, and of the changes during them.
 func (r *Report) changeLines() (lines []string) {
 	replaced := map[string]bool{} // by a later event before the periods; "" is the supervision
 	for _, e := range slices.Backward(r.check.changes) {

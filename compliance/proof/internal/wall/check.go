@@ -44,12 +44,13 @@ type Check struct {
 	unseated set[*room]    // rooms whose sessions may have to end
 	shifted  set[*account] // people whose sessions may have to end
 
-	last   event.Offset // the event that is being read
-	at     event.Time
-	within bool // the period has begun
-	over   bool
-	exam   *examination // nil in Version1
-	past   *past        // nil: the check gets all events
+	last    event.Offset // the event that is being read
+	at      event.Time
+	within  bool // the period has begun
+	over    bool
+	version Version
+	exam    *examination // nil in Version1
+	past    *past        // nil: the check gets all events
 
 	indirect *indirection // nil before Version3
 	stopped  attempts
@@ -67,12 +68,14 @@ const (
 	Version1 Version = 1 // of release 0.3
 	Version2 Version = 2 // adds the Findings
 	Version3 Version = 3 // adds indirect access and refused attempts
+	Version4 Version = 4 // has the same lists, and signed prose around them
 )
 
 // New returns the check of a wall in a period.
 func New(id event.WallID, period event.Period, version Version) *Check {
 	c := &Check{
-		id: id, period: period, directory: newDirectory(), categories: map[event.CategoryID]*category{},
+		version: version, id: id, period: period,
+		directory: newDirectory(), categories: map[event.CategoryID]*category{},
 		rooms: map[event.RoomID]*room{}, roomsOf: index[*room]{}, sessions: index[session]{},
 		walls: map[event.WallID]*barrier{}, crossings: set[*crossing]{}, sided: [2]index[*account]{{}, {}},
 		moved: set[*account]{}, unsure: set[*room]{}, unseated: set[*room]{}, shifted: set[*account]{},
@@ -238,7 +241,7 @@ func (c *Check) End() (*Report, error) {
 	}
 	c.From, c.To = max(c.period.Since, c.set.at), c.at
 	if c.set.at == 0 || !c.within || c.From > c.To {
-		return nil, errors.New("the wall was not in force in this period")
+		return nil, errors.New("the barrier was not in force in this period")
 	}
 	if c.exam != nil {
 		c.Findings = c.findings()

@@ -10,9 +10,8 @@ import (
 // maxBridgeRooms is how many rooms of each side the report names for somebody on no side.
 const maxBridgeRooms = 20
 
-// notice returns the line below the verdict that points to findings which may have carried a secret across, or "".
-func (c *Check) notice() string {
-	leavers, acts := 0, 0
+// crossingCounts returns how often the findings may have carried a secret across.
+func (c *Check) crossingCounts() (leavers, adminActs int) {
 	for _, leaver := range c.Leavers {
 		if leaver.WentAcross() {
 			leavers++
@@ -20,19 +19,14 @@ func (c *Check) notice() string {
 	}
 	for _, act := range c.AdminActs {
 		if act.Side != 0 {
-			acts += act.Times
+			adminActs += act.Times
 		}
 	}
-	if leavers+acts == 0 {
-		return ""
-	}
-	return fmt.Sprintf("TO REVIEW: people who left a side and used rooms of the other: %d; "+
-		"reads and writes across the wall through the admin API: %d.", leavers, acts)
+	return leavers, adminActs
 }
 
-// writeFindings writes the sections that Version2 has added.
-func (c *Check) writeFindings(t *text) {
-	var leavers, bridges, onSide, onNoSide []string
+// findingLines returns the lists that Version2 has added. The last two have acts through the admin API.
+func (c *Check) findingLines() (leavers, bridges, onSide, onNoSide []string) {
 	for _, leaver := range c.Leavers {
 		leavers = append(leavers, c.leaverLine(&leaver))
 	}
@@ -47,14 +41,7 @@ func (c *Check) writeFindings(t *text) {
 			onNoSide = append(onNoSide, c.adminLine(&act))
 		}
 	}
-	t.section("People who left a side, and the rooms of the other side or frozen rooms that they then used", leavers)
-	t.section("People on neither side who were in rooms of both at the end, or used rooms of both", bridges)
-	t.section("Reads and writes across the wall through the admin API, by people on a side", onSide)
-	t.section("Reads and writes in rooms of a side through the admin API, by people on neither side", onNoSide)
-	if c.indirect != nil {
-		t.section("Indirect access to accounts or content of a side", c.indirectLines())
-		t.section("Refused attempts of users, which are recorded once an hour since format 0.5", c.attemptLines())
-	}
+	return leavers, bridges, onSide, onNoSide
 }
 
 func (c *Check) leaverLine(leaver *Leaver) string {

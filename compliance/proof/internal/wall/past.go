@@ -221,21 +221,12 @@ func roomsUsed(e *event.Envelope) []event.RoomID {
 	return nil
 }
 
-// writePast says what a short proof has of the time before its period, and what shows that it is true.
-func (c *Check) writePast(t *text) {
-	sessions := 0
+// recalledSessions counts the sessions among the acts that the report depends on.
+func (c *Check) recalledSessions() (sessions int) {
 	for _, act := range c.Recalled {
 		if act.Node != "" {
 			sessions++
 		}
 	}
-	t.line("The proof has no messages. Of each event from event %d on, it tells who did what, when and in which room.",
-		c.past.first)
-	t.line("Of the time before, it has the changes of accounts, groups, rooms, policies, feeds and walls, and the")
-	t.line("imports since the wall was set. The pool's index shows that none of these is missing.")
-	t.line("Earlier joins, posts and reads were not checked. Only the pool's signature vouches for:")
-	t.line("  the sessions that were open at the start (%d). If one is missing, and nobody leaves it in the", sessions)
-	t.line("  period, the report does not show whether it stayed open across the wall;")
-	t.line("  the earlier uses of rooms by people who changed sides (%d). The verdict does not depend on them.",
-		len(c.Recalled)-sessions)
+	return sessions
 }

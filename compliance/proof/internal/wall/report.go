@@ -27,7 +27,7 @@ type Report struct {
 	// UnlistedPart is the first event that ends a session which a short check does not know of; 0: none does.
 	UnlistedPart event.Offset
 	Recalled     []Act // those of the acts given to Shorten that the report depends on
-	// Text is the report for people. Verifiers compare it byte for byte, so another wording needs another format.
+	// Text is the report for people. Verifiers compare its indented lines, and before Version4 all of it.
 	Text   []byte
 	Called string // the name of the wall in quotation marks, or its id
 	Findings
@@ -69,6 +69,14 @@ func (c *Check) breach(r *room, format string, args ...any) {
 	} else if c.Breaches++; c.Breaches <= maxBreaches {
 		c.breaches = append(c.breaches, breach{c.at, c.last, r, fmt.Sprintf(format, args...)})
 	}
+}
+
+// noun returns what the lists of the report call an information barrier.
+func (c *Check) noun() string {
+	if c.version >= Version4 {
+		return "barrier"
+	}
+	return "wall"
 }
 
 func sideName(s event.Side) string {
@@ -169,98 +177,45 @@ func (c *Check) spells(all []*spell) (lines []string) {
 	return lines
 }
 
-// write makes Text, Labels and NotInForce.
+// write makes Text, Labels, Called and NotInForce.
 func (c *Check) write() {
-	var t text
-	wall := c.called(c.name, string(c.id))
-	c.Called = wall
-	if c.Breaches == 0 {
-		reservation := ""
-		if c.IndirectToReview() > 0 {
-			reservation = ", BUT WITH INDIRECT ACCESS TO REVIEW"
-		}
-		t.line("HELD: wall %s, from %s to %s%s", wall, when(c.From), when(c.To), reservation)
-		t.line("No room was readable by both sides, except for the crossings and exemptions below.")
-	} else {
-		t.line("NOT HELD: wall %s, from %s to %s", wall, when(c.From), when(c.To))
-	}
-	if notice := c.notice(); notice != "" {
-		t.line("%s", notice)
-	}
-	if n := c.IndirectToReview(); n > 0 {
-		t.line("TO REVIEW: cases of indirect access to accounts or content of a side: %d.", n)
-	}
-	c.lossLines.start = t.Len()
-	for _, g := range c.Gaps {
-		t.line("NOT COVERED: from %s to %s. The pool was then restored or recovered, and any events in between are lost.", when(g.Since), when(g.Until))
-	}
-	c.lossLines.end = t.Len()
+	c.Called = c.called(c.name, string(c.id))
 	if since := c.period.Since; since != 0 && since < c.From {
-		t.line("NOT COVERED: from %s, as was asked for, until this wall was set.", when(since))
 		c.NotInForce = append(c.NotInForce, event.Period{Since: since, Until: c.From})
 	}
 	if until := c.period.Until; until != 0 && c.removed.at != 0 {
-		t.line("NOT COVERED: from the removal of this wall to %s, as was asked for.", when(until))
 		c.NotInForce = append(c.NotInForce, event.Period{Since: c.removed.at, Until: until})
 	}
-	t.line("")
-	t.line("Wall %s of the pool %s, set by %s at %s", c.id, c.domain, c.set.by, when(c.set.at))
-	if c.removed.at != 0 {
-		t.line("Removed by %s at %s", c.removed.by, when(c.removed.at))
+	var t text
+	if c.version >= Version4 {
+		c.writeText(&t)
+	} else {
+		c.writeOldText(&t)
 	}
+	c.Text, c.Labels = t.Bytes(), slices.Sorted(maps.Keys(c.labels))
+}
+
+// roomsBySide counts the rooms that are not exempt.
+func (c *Check) roomsBySide() map[event.Side]int {
 	rooms := map[event.Side]int{}
 	for _, r := range c.rooms {
 		if r.exempt == nil {
 			rooms[r.claims[c.id]]++
 		}
 	}
-	for i, side := range sides {
-		t.line("Side %c: %s. At the end, accounts: %d, rooms: %d", 'A'+i, c.principal(c.wall.of[i]), len(c.sided[i][event.Everyone]), rooms[side])
-	}
-	t.line("Joins, posts, reads, searches, files, reactions and pins of their people that were checked: %d", c.acts)
-	if c.before > 0 && c.past == nil {
-		t.line("Breaches before the period: %d. A proof of an earlier period lists them", c.before)
-	}
-	if c.Breaches > 0 {
-		t.line("")
-		t.line("Breaches: %d", c.Breaches)
-		for _, b := range c.breaches {
-			if b.room != nil {
-				b.what = c.room(b.room) + ": " + b.what
-			}
-			t.line("  %s, event %d, %s", when(b.at), b.event, b.what)
+	return rooms
+}
+
+func (c *Check) writeBreachLines(t *text) {
+	for _, b := range c.breaches {
+		if b.room != nil {
+			b.what = c.room(b.room) + ": " + b.what
 		}
-		if more := c.Breaches - len(c.breaches); more > 0 {
-			t.line("  and %d more", more)
-		}
+		t.line("  %s, event %d, %s", when(b.at), b.event, b.what)
 	}
-	t.section("Crossings", c.crossingLines())
-	t.section("Exemptions", c.spells(c.exemptions))
-	t.section("Frozen rooms, which neither side could read", c.spells(c.frozen))
-	t.section("People who came to a side after they had used a room of the other, or a frozen one", c.moverLines(c.carriedBy))
-	t.section("People who came to a side or left one", c.moverLines((*move).String))
-	if c.exam != nil {
-		c.writeFindings(&t)
-	} else {
-		t.section("Recorded reads by administrators who were on a side, which a wall does not stop", c.readLines())
+	if more := c.Breaches - len(c.breaches); more > 0 {
+		t.line("  and %d more", more)
 	}
-	t.line("")
-	t.line("This is about rooms while the wall was in force. It does not show what was said before, what people on no side")
-	t.line("have passed on, or what people who changed sides remember.")
-	if c.indirect != nil && c.indirect.beganUnmarked {
-		t.line("It cannot show who set a password before both its period and the pool's upgrade to format 0.5.")
-	}
-	if c.past != nil {
-		c.writePast(&t)
-	} else {
-		t.line("The proof has no messages. " +
-			"Of each event since the pool began, it tells who did what, when and in which room.")
-	}
-	if c.Unsalted > 0 {
-		t.line("%d of these events are from before format 0.3: they have names, topics, descriptions, reasons and replacement texts", c.Unsalted)
-		t.line("as plain text, and hashes that confirm a guess of a message, also of an erased one.")
-	}
-	c.Text, c.Labels = t.Bytes(), slices.Sorted(maps.Keys(c.labels))
 }
 
 func (c *Check) crossingLines() (lines []string) {

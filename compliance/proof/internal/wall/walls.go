@@ -131,7 +131,7 @@ func (c *Check) setWall(e *event.Head, v *event.WallSet, label event.Offset) {
 	}
 	if w.exempt = setOf(v.Info.Exempt); w == c.wall {
 		if c.name = (name{v.Info.Name, label}); w.of != [2]event.Principal{v.Info.A, v.Info.B} {
-			c.breach(nil, "the wall got other sides")
+			c.breach(nil, "the %s got other sides", c.noun())
 		}
 	}
 	for _, r := range c.rooms {

@@ -1,5 +1,7 @@
 package page
 
+// This file draws the verdict on the covers of releases 0.6 and 0.7. Nothing here may change.
+
 import (
 	"strings"
 
@@ -11,6 +13,8 @@ const Format4 = "parley-page/4"
 
 // Format5 is Format4 with the additions of version 0.7.
 const Format5 = "parley-page/5"
+
+const oldSelectionTitle = "What it covers"
 
 // PrintsVerdict reports whether the cover of a format prints the verdict.
 func PrintsVerdict(format string) bool { return format == Format4 || format == Format5 }
@@ -25,7 +29,7 @@ func writeVerdict(s *sheet, v *verdict.Verdict) {
 	result, rest, _ := strings.Cut(v.Summary, ". ")
 	s.line("<p><b>%s.</b> %s</p>", result, rest)
 	if len(v.Gaps) > 0 {
-		s.line(`<ol aria-label="%s">`, verdict.GapsTitle)
+		s.line(`<ol aria-label="%s">`, "Gaps")
 		for _, gap := range v.Gaps {
 			s.line(`<li data-gap="%s">%s</li>`, gap.Kind, gap.Text)
 		}
@@ -72,6 +76,6 @@ func writeCheck(s *sheet, needs07 bool, v *verdict.Verdict) {
 		"Have the organisation confirm the key’s fingerprint, for example by telephone. " +
 		"Keep your own notes outside the folder, because they count as added files.</li>")
 	s.line("</ol></section>")
-	writeList(s, verdict.VouchedTitle, v.Vouched)
-	writeList(s, verdict.DetailsTitle, v.Details)
+	writeList(s, "What rests on the server's word alone", v.Vouched)
+	writeList(s, "Details", v.Details)
 }

@@ -1,7 +1,6 @@
 package proof
 
-// This file has what version 0.7 adds to the verdict on an export. Covers of page.Format5 print these words, and those
-// of page.Format4 do not.
+// This file has what the verdict on an export says beyond that on other proofs.
 
 import (
 	"fmt"
@@ -13,22 +12,10 @@ import (
 	"parley/internal/text/plain"
 )
 
-// verdict07 returns the verdict that also says which messages are not produced, who erased messages, and whether
+// exportVerdict returns the verdict that also says which messages are not produced, who erased messages, and whether
 // anything else is missing.
-func (r *Report) verdict07() verdict.Verdict {
-	if r.Case == nil || r.Wall != nil || r.Supervision != nil {
-		return r.verdict06(r.gaps())
-	}
-	gaps := r.withErasures(append(r.culledGaps(), r.gaps()...))
-	for i := range gaps {
-		if strings.HasPrefix(gaps[i].Text, searchesBeyond) { // lawyers take "withheld content" for privilege
-			gaps[i].Name = "omitted search words"
-		}
-	}
-	v := r.verdict06(gaps)
-	for i := range v.Selection {
-		v.Selection[i] = r.clarified(v.Selection[i])
-	}
+func (r *Report) exportVerdict() verdict.Verdict {
+	v := r.verdictWith(r.withErasures(append(r.culledGaps(), r.gaps()...)))
 	v.Summary = strings.Join(strings.Fields(v.Summary+" "+r.completeness(&v)+" "+r.Said.erasures.Summary()), " ")
 	v.Selection = slices.Insert(v.Selection, 1, r.culledCoverage()...)
 	var vouched sentences
@@ -39,14 +26,10 @@ func (r *Report) verdict07() verdict.Verdict {
 	return v
 }
 
-// clarified returns a sentence about the selection, without what readers have misunderstood in its form of 0.6.
-func (r *Report) clarified(sentence string) string {
-	if unshown := r.Said.Unshown; sentence == r.unshown() {
-		out := sentences{sentence, "None of these is a message."}
-		out.addIf(unshown["joined"]+unshown["parted"] > 0,
-			"The kinds joined and parted mean that a device connected to a room or disconnected.")
-		out.addIf(unshown["marked"] > 0, "The kind marked is a user's own marker, such as how far they had read.")
-		return strings.Join(out, " ")
+// withoutDirectAsRooms returns the description of a selection that does not count direct conversations as rooms too.
+func (r *Report) withoutDirectAsRooms(sentence string) string {
+	if r.Case == nil {
+		return sentence
 	}
 	const inRooms = ", or received or read by them in rooms (%d)"
 	rooms := 0
