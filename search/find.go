@@ -11,6 +11,7 @@ import (
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections"
+	"parley/projections/chat/forwards"
 )
 
 // Match says how the words of a search are matched.
@@ -63,6 +64,9 @@ type MessageQuery struct {
 	compliance *compliancequery.Query
 
 	fileHasWords func(event.FileID) bool
+
+	forwards *forwards.Table
+	readable func(event.RoomID) bool // the rooms of their originals
 }
 
 // SetSynonyms lets each word or phrase of Text also find the phrases that a function returns for its folded form.
@@ -135,8 +139,16 @@ func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.Ro
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.within)
 	defer cancel()
+	if behind { // the index may still have an original that is hidden or deleted
+		q.forwards = nil
+	}
+	lacksForwards, err := s.addForwards(ctx, &q, which)
+	if err != nil {
+		return Result{}, err
+	}
 	res, err := s.find(ctx, &q, which, visible)
-	if res.Behind = behind; errors.Is(err, context.DeadlineExceeded) {
+	res.Behind, res.TimeOver = behind, lacksForwards
+	if errors.Is(err, context.DeadlineExceeded) {
 		res.TimeOver, err = true, nil
 	}
 	return res, err

@@ -33,6 +33,7 @@ type selection struct {
 
 	compliance *compliancequery.Query // in the place of words; may be nil
 	files      *byFiles               // an alternative to the words; may be nil
+	originals  *byOriginals           // another one; may be nil
 	hasNoRows  bool                   // the documents are those of files
 }
 
@@ -53,7 +54,7 @@ func (s *selection) has(r row) bool {
 	if r.at < s.from || r.at > s.to || len(s.rooms) > 0 && !s.rooms[tagRoom+string(r.room)] {
 		return false
 	}
-	return s.hasWords(r) || s.files != nil && s.files.selects(r)
+	return s.hasWords(r) || s.files != nil && s.files.selects(r) || s.originals != nil && s.originals.selects(r)
 }
 
 func (s *selection) hasWords(r row) bool {
@@ -80,7 +81,11 @@ type candidates struct {
 
 // candidates narrows down no further when ctx has ended.
 func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
-	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true, hasNoRows: s.hasNoRows}
+	return s.candidatesAmong(ctx, in, in.DocNumbersLive())
+}
+
+func (s *selection) candidatesAmong(ctx context.Context, in *segment, docs *roaring.Bitmap) *candidates {
+	c := &candidates{segment: in, docs: docs, exact: true, hasNoRows: s.hasNoRows}
 	if len(s.without) > 0 {
 		excluded := *c
 		excluded.keep(s.without...)
@@ -95,7 +100,7 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	if s.important {
 		c.keep(tagImportant)
 	}
-	split, sharing := *c, *c
+	split, sharing, forwarding := *c, *c, *c
 	required, others := s.words.Required()
 	c.needs(ctx, required, words.Whole)
 	if len(s.rooms) > 0 {
@@ -125,6 +130,11 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	if s.files != nil {
 		s.files.narrow(ctx, &sharing)
 		c.docs, c.exact, c.err = roaring.Or(c.docs, sharing.docs), false, cmp.Or(c.err, sharing.err)
+	}
+	if s.originals != nil {
+		s.originals.narrow(&forwarding)
+		c.exact = c.exact && forwarding.docs.IsEmpty()
+		c.docs, c.err = roaring.Or(c.docs, forwarding.docs), cmp.Or(c.err, forwarding.err)
 	}
 	if s.from != math.MinInt64 || s.to != math.MaxInt64 {
 		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(periodTag(s.from), after(periodTag(s.to)), visit) })

@@ -77,6 +77,9 @@ type MessageQuery struct {
 
 	// Searcher is the user for whom a name also finds the mentions of that person. Empty: names are only words.
 	Searcher event.Principal
+
+	// ForwardsFor also finds forwards by the words of the originals that this user may read. It may be empty.
+	ForwardsFor event.Principal
 }
 
 // Files issues tokens of the pool's file service.

@@ -156,6 +156,9 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 	if !s.query.CaseSensitive { // a mention lacks the letters of the name, so their case cannot match
 		ask.Searcher = s.user
 	}
+	if !s.behind { // the index may still have an original that is hidden or deleted
+		ask.ForwardsFor = ask.Searcher
+	}
 	if s.q.MsgID != nil {
 		ask.From = max(s.q.MsgID.ID, 1)
 	}
@@ -182,6 +185,9 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 		ids, total, err := d.Pool.FindMessages(ctx, ask)
 		if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
 			s.behind, f.timeOver = s.behind || part.Behind, f.timeOver || !part.Behind
+			if s.behind {
+				ask.ForwardsFor = ""
+			}
 		} else if err != nil {
 			return f, err
 		}

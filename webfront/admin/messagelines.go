@@ -136,6 +136,11 @@ func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disc
 	}
 	files, err := core.SearchFiles(r, d, typed, scope)
 	l.own.InFiles, l.anybody.InFiles = files, files
+	if err != nil || l.own.Typed == nil {
+		return err
+	}
+	l.own.Forwards, err = d.ForwardsWith(r.Context(), desk.Question{Query: typed, InFiles: files})
+	l.anybody.Forwards = l.own.Forwards
 	return err
 }
 
@@ -266,6 +271,15 @@ func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *c
 		return shown, err
 	}
 	found := adminapi.FoundMessage{Message: shown, RoomName: room.Info.Name, Author: shown.By, Text: shown.Body}
+	if err == nil && len(l.state.Forwards().LinksOf(room.ID, m.ID)) > 0 {
+		d := a.core.Desk()
+		d.State = l.state
+		var originals []adminapi.Original
+		originals, err = d.OriginalsOf(ctx, room.ID, m.ID)
+		if len(originals) > 0 {
+			found.Originals = &originals
+		}
+	}
 	return withExcerpts(found, l.own.InFiles.Excerpts(ctx, m.Links)), cmp.Or(err, l.own.InFiles.Err())
 }
 

@@ -8,6 +8,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/internal/front/filesearch"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
@@ -24,6 +25,7 @@ type recordedLines struct {
 
 	waiting  []any
 	excerpts []event.FileHit // of the waiting lines
+	forwards []event.Hit     // the same, with their originals
 }
 
 // add sends a line, or lets it wait. If the answer does not go on, err is for the handler to return.
@@ -32,7 +34,15 @@ func (o *recordedLines) add(line any) (goesOn bool, err error) {
 	if found, ok := line.(adminapi.FoundMessage); ok && found.Excerpts != nil {
 		o.excerpts = desk.AppendFileHits(o.excerpts, *found.Excerpts, o.files)
 	}
-	if len(o.excerpts) > 0 && len(o.waiting) < maxWaitingLines {
+	if found, ok := line.(adminapi.FoundMessage); ok && found.Originals != nil {
+		_, room, err := chat.ParseRoomURI(found.Room)
+		if err != nil {
+			return false, o.stream.End(err)
+		}
+		o.forwards = append(o.forwards, event.Hit{Room: room, MessageID: found.ID}) // it may lack the recorded words
+		o.forwards = adminapi.AppendShown(o.forwards, *found.Originals)
+	}
+	if len(o.excerpts)+len(o.forwards) > 0 && len(o.waiting) < maxWaitingLines {
 		return true, nil
 	}
 	return o.sendWaiting()
@@ -44,12 +54,15 @@ func (o *recordedLines) sendWaiting() (goesOn bool, err error) {
 			return false, o.stream.End(err)
 		}
 	}
+	if err := o.core.RecordOriginals(o.request, o.forwards); err != nil {
+		return false, o.stream.End(err)
+	}
 	for _, line := range o.waiting {
 		if o.stream.Add(line) != nil {
 			return false, nil //nolint:nilerr // the client has gone
 		}
 	}
-	o.waiting, o.excerpts = o.waiting[:0], nil
+	o.waiting, o.excerpts, o.forwards = o.waiting[:0], nil, nil
 	return true, nil
 }
 

@@ -242,6 +242,9 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 ) ([]search.Hit, *filesearch.Search, error) {
 	searchable := gate.SearchableBy(st, c.ticket.User)
 	visible := func(room event.RoomID) bool { return searchable(room) && (scope == nil || scope(room)) }
+	if !c.asksForTopicFeed() { // its count of new messages looks at one message at a time
+		ask.SetForwards(st.Forwards(), visible)
+	}
 	files, err := c.searchFiles(ctx, st, &ask)
 	if err != nil {
 		return nil, nil, err

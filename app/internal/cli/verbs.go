@@ -479,6 +479,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 		return
 	}
 	columns := withExcerptColumn(withHiddenColumn(r.v.Columns, list), list)
+	columns = withForwardColumn(columns, list)
 	columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
 	if r.v.Path == jobsPath && shell.Terminal(r.a.Stdout) {
 		var folded string
@@ -558,6 +559,9 @@ func messageLine(o map[string]json.RawMessage) []byte {
 	}
 	if found := excerptsOf(o); found != "" {
 		line = fmt.Appendf(line, "  found in %s", found)
+	}
+	if originals := originalsOf(o); originals != "" {
+		line = fmt.Appendf(line, "  forwards %s", originals)
 	}
 	var traits event.Traits
 	whole, _ := json.Marshal(o) // it was JSON before

@@ -98,4 +98,6 @@ type FoundMessage struct {
 
 	// Excerpts is a pointer, so that the struct stays comparable.
 	Excerpts *[]excerpt.OfFile `json:"excerpts,omitempty" doc:"with file_contents: of its files that have the words"`
+	// Originals is a pointer for the same reason.
+	Originals *[]Original `json:"originals,omitempty" doc:"the messages that it forwards"`
 }

@@ -229,7 +229,7 @@ func everyKind() []event.Event {
 		&event.MailboxNoted{User: "sip:bob@contoso.test", Refusal: "550 5.1.1 no such user"},
 		&event.ChatForbidden{Users: []event.Principal{"sip:bob@contoso.test"}},
 		&event.ForwardsRecorded{Forwards: []event.Forward{{Room: room,
-			Message:   event.Posting{MessageRef: event.MessageRef{MessageID: 42, Offset: 48}, By: "sip:bob@contoso.test"},
+			Message:   event.Posting{MessageRef: event.MessageRef{MessageID: 42, Offset: 48}},
 			Originals: []event.Original{{Room: room, MessageID: 41, Unresolved: true}}}}},
 		&event.FeedChecked{Feed: "j", Damage: event.FeedDamage{First: 1, Last: 46, Files: 1, Findings: "j.xml is gone"}},
 	}

@@ -58,7 +58,8 @@ func (t *Table) Follow(save table.Saver, e *event.Envelope) {
 func (t *Table) addVersion(save table.Saver, e *event.Envelope, first uint64) {
 	m, _ := event.MessageOf(e)
 	ref := event.MessageRef{MessageID: m.ID, Offset: e.Offset}
-	t.putVersion(save, &Version{Room: e.Room, First: first, Message: event.Posting{MessageRef: ref, By: m.By, At: m.At}})
+	message := event.Posting{MessageRef: ref, By: m.By, At: m.At}
+	t.putVersion(save, &Version{Room: e.Room, First: first, Message: message})
 }
 
 func (t *Table) putVersion(save table.Saver, v *Version) {

@@ -153,6 +153,9 @@ func (t *Table) ForwardsOf(version event.Offset) []*Link {
 	return nil
 }
 
+// IsOriginal reports whether an event is a version of an original.
+func (t *Table) IsOriginal(version event.Offset) bool { return t.versionAt(version) != nil }
+
 // CountVersions returns how many versions all originals have.
 func (t *Table) CountVersions() int { return t.versions.Len() }
 

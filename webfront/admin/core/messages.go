@@ -12,6 +12,7 @@ import (
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/forwards"
 	"parley/projections/chat/match"
 	"parley/projections/history"
 	"parley/webfront/internal/desk"
@@ -26,6 +27,8 @@ type Selection struct {
 	Typed    *compliancequery.Query // in place of the text of Query; may be nil
 	searched *compliancequery.Query // as an alternative to that text; may be nil
 	InFiles  *filesearch.Search     // as an alternative to Typed; may be nil
+
+	Forwards map[event.Offset]*forwards.Link // whose originals have the typed words
 }
 
 // OnlyID returns the id to which the selection is limited, or 0 if it may have several messages.
@@ -243,7 +246,7 @@ func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, erro
 	}
 	return func(yield func(StoredMessage, error) bool) {
 		for m, err := range candidates {
-			isSelected := err == nil && selects(&m)
+			isSelected := err == nil && (selects(&m) || sel.Forwards[m.Offset] != nil && scope.Means(m.By, m.At))
 			if err = cmp.Or(err, sel.InFiles.Err()); (err != nil || isSelected) && !yield(m, err) {
 				return
 			}

@@ -89,6 +89,27 @@ func (a *Server) RecordFurtherExcerpts(r *http.Request, of []event.FileHit) erro
 	return a.SubmitRead(r, PendingRead{Question: r.URL.Path, Shown: new([]event.Hit), Excerpts: of, sequel: true})
 }
 
+// RecordOriginals adds to the record of a read the forwards and originals that its scope may not cover.
+func (a *Server) RecordOriginals(r *http.Request, shown []event.Hit) error {
+	if len(shown) == 0 {
+		return nil
+	}
+	slices.SortFunc(shown, func(a, b event.Hit) int {
+		return cmp.Or(cmp.Compare(a.Room, b.Room), cmp.Compare(a.MessageID, b.MessageID))
+	})
+	for part := range slices.Chunk(slices.Compact(shown), maxScopeList) {
+		scope := event.Disclosure{Messages: true, Details: true}
+		for _, hit := range part {
+			scope.Rooms = append(scope.Rooms, hit.Room)
+		}
+		err := a.SubmitRead(r, PendingRead{Scope: scope, Question: r.URL.Path, Shown: &part, sequel: true})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // RecordPolled is RecordRead for requests that monitoring repeats. If the answer has no texts, the same request about
 // the same rooms and people is recorded once an hour.
 func (a *Server) RecordPolled(r *http.Request, scope event.Disclosure) error {

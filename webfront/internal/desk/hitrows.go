@@ -2,8 +2,11 @@ package desk
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"parley/internal/admin/adminapi"
 )
 
 // HitRows returns the hits of a search for a CSV file. The first row is the head.
@@ -20,10 +23,14 @@ func HitRows(hits []SearchHit, withExcerpts bool) [][]string {
 		for _, file := range hit.Files {
 			files = append(files, file.Name)
 		}
+		more := hit.More
+		if len(hit.Originals) > 0 {
+			more = append(slices.Clip(more), "forwards "+adminapi.DescribeOriginals(hit.Originals))
+		}
 		row := []string{
 			second(hit.At), hit.RoomName, string(hit.Room), idCell(hit.ID), hit.Name, hit.By.Address(),
 			cmp.Or(hit.Kind, "message"), hit.Title, cmp.Or(hit.AsRead, hit.Text), strings.Join(files, "\n"),
-			strings.Join(hit.More, "\n"), idCell(hit.Replaces), yesCell(hit.Earlier), yesCell(hit.Hidden),
+			strings.Join(more, "\n"), idCell(hit.Replaces), yesCell(hit.Earlier), yesCell(hit.Hidden),
 		}
 		if withExcerpts {
 			var excerpts []string

@@ -54,6 +54,9 @@ func (r *Review) InContext(ctx context.Context, id event.ReviewItem, eachSide in
 	if out.Surroundings, err = r.surroundingsOf(ctx, out.file.messageOr(item), eachSide); err != nil {
 		return out, err
 	}
+	if err := r.addOriginals(ctx, &out.Surroundings, item); err != nil {
+		return out, err
+	}
 	if !r.Roles.May(roles.MessageRead) {
 		out.dropRemovalReasons()
 	}

@@ -16,6 +16,7 @@ import (
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/forwards"
 	"parley/projections/history"
 	"parley/search"
 )
@@ -66,6 +67,8 @@ type asked struct {
 	words  *compliancequery.Query
 	people event.Tenures
 	rooms  map[event.RoomID]bool
+
+	forwards map[event.Offset]*forwards.Link // whose originals have the words; candidates sets them
 }
 
 func (d *Desk) prepare(ctx context.Context, q Question) (*asked, error) {
@@ -99,7 +102,8 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if !a.covers(room, m) {
 		return false
 	}
-	return a.words.Size() == 0 || a.words.FindsMessage(m.AsRead()) || a.InFiles.FindsAny(m.Links)
+	return a.words.Size() == 0 || a.forwards[m.Offset] != nil || a.words.FindsMessage(m.AsRead()) ||
+		a.InFiles.FindsAny(m.Links)
 }
 
 // order compares two messages as the hits are ordered.
@@ -142,6 +146,9 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 		if !has[m.Offset] && a.means(room, m) && (a.After == 0 || a.order(passed, c) < 0) {
 			others, has[m.Offset] = append(others, c), true
 		}
+	}
+	if err := d.eachForward(ctx, a, add); err != nil {
+		return nil, nil, err
 	}
 	events := d.Index.Find(upTo+1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
 	events.Add(d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindMessagesRemoved)}))

@@ -3,6 +3,7 @@ package desk
 import (
 	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/rtf"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -28,6 +29,8 @@ type MessageVersion struct {
 	Imported  bool         `json:"imported,omitempty" doc:"it was posted in another system"`
 	ByAdmin   bool         `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
 	Hidden    bool         `json:"hidden,omitempty" doc:"an administrator has hidden it from users"`
+
+	Originals []adminapi.Original `json:"originals,omitempty" doc:"the messages that it forwards"`
 }
 
 // SharedFile is a file of a message.

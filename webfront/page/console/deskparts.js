@@ -6,6 +6,7 @@ import { initials } from "../client/base/parts.js";
 import { places } from "../client/search/matches.js";
 import { spoken } from "./days.js";
 import { href } from "./links.js";
+import { drawOriginals } from "./originals.js";
 import { action, badge, banner, bytes, link, plain } from "./parts.js";
 import { purpose } from "./purpose.js";
 import { address, at, may, some } from "./request.js";
@@ -24,6 +25,7 @@ import { address, at, may, some } from "./request.js";
  * @property {{id: string, name: string, size: number}[]} [files]
  * @property {{file: string, name: string, text: string}[]} [excerpts] of the files that have the words of a search
  * @property {string[]} [more]
+ * @property {import("./originals.js").Original[]} [originals] the messages that it forwards
  * @property {number} [reply_to]
  * @property {number} [thread] the id of its first message
  * @property {number} [replies]
@@ -159,6 +161,7 @@ export function drawContent(v, { mark, fileLink, afterFile }) {
       el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...mark(text))),
     ),
     v.files && el("ul", { class: "attached" }, ...v.files.map(file)),
+    ...drawOriginals(v.originals, mark),
     ...(v.excerpts ?? []).map(({ name, text }) =>
       el(
         "blockquote",

@@ -3,6 +3,7 @@
 import { el } from "../client/base/dom.js";
 import { drawMessage, has } from "./conversation.js";
 import { drawContent, face, stamp } from "./deskparts.js";
+import { drawOriginals } from "./originals.js";
 import { badge, banner, count, plain, when } from "./parts.js";
 import { address, at } from "./request.js";
 import { actionList } from "./reviewactions.js";
@@ -90,7 +91,9 @@ function textsOf(item) {
     lines.unshift(el("p", { class: "written" }, badge("File"), " ", downloadLink(item, item.file), unposted));
   }
   const none = remark(item.erased ? "The text was erased." : "It has no text.");
-  return el("div", { class: "content" }, ...(lines.length > 0 ? lines : [none]));
+  const versions = item.conversation.flatMap((message) => [...(message.earlier ?? []), message]);
+  const originals = drawOriginals(versions.find(({ message_id }) => message_id === item.message_id)?.originals);
+  return el("div", { class: "content" }, ...(lines.length > 0 ? lines : [none]), ...originals);
 }
 
 /** @param {Details} item @param {{id: string, name: string}} file */

@@ -23,13 +23,14 @@ async function page(listed = true) {
   return { browser, linked, view, answer, tell };
 }
 
-test("only links to messages of this site count, each once", () => {
+test("links to messages count at any host, each once", () => {
   const id = "00000000-0000-4000-8000-000000000001";
-  const urls = [`/#${id}/7`, `#${id}/7`, `/#${id}/8`, `/#${id}`, `/#${id}/0`, `/admin#${id}/9`, `.example/#${id}/9`];
+  const urls = [`/#${id}/7`, `#${id}/7`, `/#${id}/8`, `/#${id}`, `/#${id}/0`, `/admin#${id}/6`, `.example/#${id}/9`];
   const spans = urls.map((rest) => ({ type: "link", url: "https://chat.test" + rest }));
-  assert.deepEqual(linksToMessages({ spans }, "https://chat.test"), [
+  assert.deepEqual(linksToMessages({ spans }), [
     { room: id, id: 7 },
     { room: id, id: 8 },
+    { room: id, id: 9 },
   ]);
 });
 

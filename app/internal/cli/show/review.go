@@ -30,6 +30,7 @@ type messageVersion struct {
 	Files           []struct{ ID, Name string }
 	More            []string
 	Withdrawn       bool
+	Originals       []adminapi.Original
 }
 
 // ReviewItems prints review items with their context.
@@ -164,6 +165,9 @@ func (v *messageVersion) content() string {
 	}
 	for _, more := range v.More {
 		parts = append(parts, fmt.Sprintf("also %q", more))
+	}
+	if len(v.Originals) > 0 {
+		parts = append(parts, "forwards "+adminapi.DescribeOriginals(v.Originals))
 	}
 	return strings.Join(parts, "  ")
 }

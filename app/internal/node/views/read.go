@@ -104,6 +104,9 @@ func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids 
 	if q.Searcher != "" {
 		m.SetSynonyms(func(name string) []string { return v.nameWords.Mentions(v.State(), q.Searcher, name) })
 	}
+	if st := v.State(); q.ForwardsFor != "" {
+		m.SetForwards(st.Forwards(), gate.SearchableBy(st, q.ForwardsFor))
+	}
 	if !q.Now {
 		m.AsOf = v.State().Offset()
 	}

@@ -105,6 +105,9 @@ func readOfQueue(items []*desk.ItemInContext) core.PendingRead {
 		ids = append(ids, item.ID())
 		shown = append(shown, desk.Shown(item.RoomID, item.Messages())...)
 		scope.Rooms = append(scope.Rooms, item.RoomID)
+		for _, original := range desk.OriginalsShown(item.Messages()) {
+			shown, scope.Rooms = append(shown, original), append(scope.Rooms, original.Room)
+		}
 	}
 	if slices.Contains(scope.Rooms, "") { // a text outside rooms, such as a profile
 		scope.Rooms = nil

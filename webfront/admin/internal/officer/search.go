@@ -157,6 +157,13 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordExcerpts(r, scope, shown, excerpts); err != nil {
 		return err
 	}
+	originals, err := d.AddOriginalsToHits(r.Context(), hits.Page)
+	if err == nil {
+		err = a.RecordOriginals(r, originals)
+	}
+	if err != nil {
+		return err
+	}
 	if err := core.WarnOfUnsearchedFiles(w, r, d, q, byOthers, texts); err != nil {
 		return err
 	}
@@ -199,6 +206,13 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if err := a.RecordListed(r, core.RoomScope(room.ID), desk.Shown(room.ID, part.Messages)); err != nil {
+		return err
+	}
+	originals, err := d.AddOriginals(r.Context(), room.ID, part.Messages)
+	if err == nil {
+		err = a.RecordOriginals(r, originals)
+	}
+	if err != nil {
 		return err
 	}
 	tellMoreOf(w, part)

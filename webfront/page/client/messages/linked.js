@@ -14,14 +14,15 @@ const mostKept = 1000; // messages, beyond which those that are not drawn can be
 const trustedFor = 60_000; // milliseconds, in rooms of which the stream tells nothing
 
 /**
- * linksToMessages returns the messages of this site that a text links to, each once.
- * @param {{spans?: import("../server/api.js").Span[]}} text @param {string} origin of the page
+ * linksToMessages returns the messages that a text links to, each once. The host does not matter, because a pool has
+ * several addresses. The server records the same links as forwards, in the same order (package forwards).
+ * @param {{spans?: import("../server/api.js").Span[]}} text
  */
-export function linksToMessages({ spans = [] }, origin) {
+export function linksToMessages({ spans = [] }) {
   const found = new Map();
   for (const { type, url = "" } of spans) {
-    const ours = type === "link" && url.toLowerCase().startsWith(origin);
-    const parts = ours && /^\/?#([\da-f-]{36})\/([1-9]\d{0,14})$/u.exec(url.slice(origin.length));
+    const afterHost = url.replace(/^https?:\/\/[^/?#\s]+/iu, "");
+    const parts = type === "link" && /^\/?#([\da-f-]{36})\/([1-9]\d{0,14})$/u.exec(afterHost);
     if (parts) {
       found.set(parts[1] + parts[2], { room: parts[1], id: Number(parts[2]) });
     }

@@ -29,7 +29,7 @@ export function linkedCard(state, room, message) {
  * @param {State} state @param {HTMLElement} view @param {Message} m
  */
 export function showPreviews(state, view, m) {
-  const links = m.erased || m.withdrawn ? [] : linksToMessages(m, location.origin).slice(0, mostPreviews);
+  const links = m.erased || m.withdrawn ? [] : linksToMessages(m).slice(0, mostPreviews);
   if (links.length === 0) {
     return false; // a message whose text changes gets a new view
   }
