@@ -26,6 +26,7 @@ var unreached = []struct{ commands, reason string }{
 	{"RaiseFormat", "only in a pool of an earlier format: app/e2e/processes"},
 	{"FinishUpgrade", "only in TestRollingUpgradeAndWayBack: app/e2e/whole"},
 	{"AcceptGroups FollowGroupsClaim", "only with groups from the single sign-on provider: webfront/browser"},
+	{"RecordForwards", "only after an upgrade, or an import with links between messages: app/e2e/whole"},
 	{"ReleaseFeed", "only for an archive feed by mail: app/internal/node"},
 	{"IssueInvitationLink", "only for a mailed invitation without single sign-on: app/e2e/whole/mail"},
 	{"SubscribePush", "only with a push service: webfront/browser"},

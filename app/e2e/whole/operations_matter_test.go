@@ -61,7 +61,7 @@ func compareMattersWithExports(w *world, complain complaint) {
 		}
 		// A blocked text never reached its room, so the export of a hold on rooms lacks it.
 		const search = "GET /messages/page?result_size=500&all_texts=false&hold=%s&filter=%s"
-		hits := w.wordsIn(w.officer().Do(search, name, url.QueryEscape(set.terms)).Text, messageText)
+		hits := w.withoutForwards(w.wordsOfOwnTexts(w.officer().Do(search, name, url.QueryEscape(set.terms))))
 		if !export.OK() {
 			if len(hits) > 0 {
 				complain("a hold with hits cannot be exported", "%s: %v", name, export)
@@ -71,7 +71,7 @@ func compareMattersWithExports(w *world, complain complaint) {
 		if len(listed.Exports) == 0 || listed.Exports[0].Terms != set.terms {
 			complain("a hold does not list its export", "%s: %+v", name, listed.Exports)
 		}
-		covered := w.wordsIn(w.officer().Do(search, name, "").Text, messageText)
+		covered := w.wordsOfOwnTexts(w.officer().Do(search, name, ""))
 		set.compareExport(w.wordsIn(pooltest.ZipContents(w.t, export.Text, "")), covered, hits, complain)
 	}
 }

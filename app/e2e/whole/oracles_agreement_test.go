@@ -179,7 +179,8 @@ func compareTopicFeedsWithSearch(w *world, complain complaint) {
 				continue
 			}
 			matches, found := w.search(p.browser, "topic_feed="+feed.ID), w.search(p.browser, textQuery(feed.Query))
-			if d := differences(w.wordsOfHits(matches.Hits), w.wordsOfHits(found.Hits)); d != "" {
+			inFeed := w.withoutForwards(w.wordsOfHits(matches.Hits))
+			if d := differences(inFeed, w.withoutForwards(w.wordsOfHits(found.Hits))); d != "" {
 				complain("a topic feed and its search differ", "%s of %s: %s", feed.Query, p, d)
 			}
 		}

@@ -35,7 +35,7 @@ func compareExportsWithShown(w *world, complain complaint) {
 			}
 		}
 		searched := w.officer().Must("GET /messages?filter=%s&with_rooms=true&user_uri=%s", commonWord, p.name)
-		if extra := w.wordsIn(searched.Text, messageText).without(exported); len(extra) > 0 {
+		if extra := w.wordsOfOwnTexts(searched).without(exported); len(extra) > 0 {
 			complain("a person's export lacks what the compliance search finds for them", "%s: %v", p, extra)
 		}
 		for _, text := range exported.sorted() {

@@ -57,6 +57,7 @@ var oracles = []oracle{
 	{"proofs", atChecks, verifyProofs},
 	{"rights", atChecks, compareRightsWithAttempts},
 	{"search", atChecks, compareSearchWithHistory},
+	{forwardOracle, atChecks, compareForwardsWithHistory},
 	{"interfaces", atChecks, compareInterfaces},
 	{"threads", atChecks, compareThreadsWithHistory},
 	{unreadReplyOracle, atChecks, compareUnreadRepliesWithLists},

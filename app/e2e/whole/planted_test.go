@@ -40,6 +40,19 @@ var plantedBugs = append([]plantedBug{
 		Name: "a secret room is found by its id", File: "webfront/browser/rooms.go",
 		Is: "ok && st.Rights(id, c.ticket.User).See", Becomes: "ok && (BUG || st.Rights(id, c.ticket.User).See)",
 	}},
+	{forwardOracle, forwardIsMissed, "post#1 forward#2", planted.Bug{
+		Name: "a search ignores forwards", File: "webfront/browser/search.go",
+		Is: "if !c.asksForTopicFeed() { //", Becomes: "if !c.asksForTopicFeed() && !BUG { //",
+	}},
+	{forwardOracle, forwardReveals, "post#10 forward#2 forward#3 forward#4", planted.Bug{
+		Name: "a search looks into all originals", File: "webfront/browser/search.go",
+		Is:      "ask.SetForwards(st.Forwards(), visible)",
+		Becomes: "ask.SetForwards(st.Forwards(), func(room event.RoomID) bool { return BUG || visible(room) })",
+	}},
+	{"legal holds", "a held message is erased", "post#1 hold-forward#2", planted.Bug{
+		Name: "the original of a forward is not found", File: "internal/past/originals/lookup.go",
+		Is: "if found.withdrawnAt != 0 {", Becomes: "if found.withdrawnAt != 0 || BUG {",
+	}},
 	{listOracle, otherPeople, "invite#1", planted.Bug{
 		Name: "a disabled row is invited", File: "internal/admin/dirimport/people.go",
 		Is: "!= 0 && !row.Enabled:", Becomes: "!= 0 && !row.Enabled && !BUG:",

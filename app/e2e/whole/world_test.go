@@ -32,6 +32,7 @@ type world struct {
 	people       []*person
 	rooms        []*room
 	messages     []*message
+	forwardings  []*forwarding
 	words        map[string]*word
 	holds        map[string][]*word // what each legal hold has covered since it was set
 	custodians   map[string]*person // of the holds that name somebody

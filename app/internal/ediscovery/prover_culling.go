@@ -1,6 +1,7 @@
 package ediscovery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -97,15 +98,16 @@ func (p *Prover) plan(
 	}
 	state := p.Views.State()
 	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
+	forwards := newForwardHits(state, log, q.Terms, request.Withhold)
 	if q.Filter != "" {
-		request.IsHit, request.Unread = q.Terms.Finds, unreadFilesOf(q.Terms)
+		request.IsHit, request.Unread = forwards.isHit, unreadFilesOf(q.Terms)
 		request.Replacements, err = log.replacements()
 		if err != nil {
 			return choose.Result{}, err
 		}
 	}
 	chosen, err := choose.Plan(log, request)
-	if err != nil {
+	if err = cmp.Or(err, forwards.err); err != nil {
 		return chosen, err
 	}
 	var unreadFiles string

@@ -1,0 +1,201 @@
+package whole
+
+// These tests follow single forwards through all that must know them. The operations have the random histories.
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/app/e2e/whole/internal/pooltest"
+)
+
+// forwardScene is a pool in which Ann and Bob are in Research, and Bob and Cat in Sales.
+type forwardScene struct {
+	t               *testing.T
+	pool            *pooltest.Pool
+	research, sales string
+	browsers        map[string]*pooltest.Client
+}
+
+func newForwardScene(t *testing.T, previous string) *forwardScene {
+	config := pooltest.Config{"feeds": nil, "limits.posts_per_minute": 0, "limits.reads_per_minute": 0}
+	pool := pooltest.New(t, pooltest.Options{Previous: previous, Config: config})
+	s := &forwardScene{t: t, pool: pool, browsers: map[string]*pooltest.Client{}}
+	admin := pool.Admin()
+	admin.Must(`POST /categories {"name":"Office","allowed_members":{"set":["*"]},"file_upload":true}`)
+	for _, name := range []string{"ann", "bob", "cat"} {
+		admin.Must(`POST /users {"user":%q,"password":%q}`, name, pooltest.Password)
+		s.browsers[name] = pool.SignedIn(name)
+	}
+	room := func(name, members string) string {
+		made := admin.Must(`POST /rooms {"name":%q,"category":"Office","privacy":"closed","members":{"add":%s}}`,
+			name, members)
+		return pooltest.Decode[struct{ ID string }](t, made).ID
+	}
+	s.research, s.sales = room("Research", `["ann","bob"]`), room("Sales", `["bob","cat"]`)
+	return s
+}
+
+func (s *forwardScene) post(author, room, text string) uint64 {
+	reply := s.browsers[author].Must(`POST /rooms/%s/posts {"key":%q,"text":%q}`, room, rand.Text(), text)
+	return pooltest.Decode[committed](s.t, reply).ID
+}
+
+// expect fails the test unless a text has all of some words, and none of those with a minus sign.
+func (s *forwardScene) expect(what string, got any, words ...string) {
+	s.t.Helper()
+	text := fmt.Sprint(got)
+	switch v := got.(type) {
+	case pooltest.Reply:
+		text = v.Text
+	case pooltest.Result:
+		text = v.Stdout + v.Stderr
+	}
+	if slices.ContainsFunc(words, func(word string) bool {
+		return strings.Contains(text, strings.TrimPrefix(word, "-")) == strings.HasPrefix(word, "-")
+	}) {
+		s.t.Errorf("%s: want %q in %.2500s", what, words, text)
+	}
+}
+
+// expectKept checks whether the hold Inquiry keeps a message of Research.
+func (s *forwardScene) expectKept(what string, id uint64, isKept bool) {
+	s.t.Helper()
+	preview := s.pool.Run("message", "rm", "Research", "--id", fmt.Sprint(id), "--what-if")
+	if preview.OK() == isKept || isKept && !strings.Contains(preview.Stderr, "Inquiry") {
+		s.t.Errorf("%s is to be kept: %t, but its removal has %v", what, isKept, preview)
+	}
+}
+
+func (s *forwardScene) holdSales() {
+	s.pool.MustRun("hold", "set", "Inquiry", "--room", "Sales", "--reason", "letter")
+}
+
+func TestForwards(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	admin, bob, cat := s.pool.Admin(), s.browsers["bob"], s.browsers["cat"]
+	stored := s.browsers["ann"].Must("POST /rooms/%s/files/1?name=note.txt&size=6 osprey", s.research)
+	file := pooltest.Decode[struct{ File *sharedFile }](t, stored).File
+	original := pooltest.Decode[committed](t, s.browsers["ann"].Must(
+		`POST /rooms/%s/posts {"key":"1","text":"falcon is downgraded","files":[%s]}`, s.research, toJSON(file))).ID
+	unread, free := s.post("ann", s.research, "heron"), s.post("ann", s.research, "lunch")
+	admin.Must(`PUT /content-policies/Tips {"action":"flag","terms":["clients","guess"]}`)
+	forward := s.post("bob", s.sales, "get our clients out "+linkTo(s.research, original))
+	s.post("cat", s.sales, "a guess "+linkTo(s.research, unread)+" "+linkTo(s.sales, 99))
+	s.browsers["ann"].Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"falcon on friday","files":[%s]}`,
+		s.research, original, toJSON(file))
+	s.pool.AwaitProjections()
+
+	s.expect("Bob's search", bob.Must("GET /messages?text=friday&room=%s", s.sales), "clients", "-friday")
+	s.expect("Bob's search for an earlier version", bob.Must("GET /messages?text=downgraded"), "-clients")
+	s.expect("Cat's search", cat.Must("GET /messages?text=falcon"), "-clients")
+	s.expect("a link that its author could not read", bob.Must("GET /messages?text=heron"), "heron", "-guess")
+	pooltest.Until(t, "the search by the original's file", func() bool {
+		return strings.Contains(bob.Must("GET /messages?text=osprey&file_contents=true").Text, "clients")
+	})
+	for _, words := range []string{"downgraded", "osprey"} {
+		s.expect("message find", s.pool.MustRun("message", "find", "--filter", words, "--room", "Sales"),
+			"clients", "FORWARDS", "falcon on friday", "note.txt", "-guess")
+		s.expect("message search", s.pool.MustRun("message", "search", words, "--room", "Sales"),
+			"clients", "forwards", "downgraded", "-guess")
+	}
+	s.expect("message context", s.pool.MustRun("message", "context", "Sales"), "falcon on friday", "guess", "-heron")
+	s.expect("the readers of the original", admin.Must("GET /rooms/Research/readers?id=%d", original), "admin:")
+	s.expect("a removal by words", s.pool.Run("message", "rm", "Sales", "--filter", "falcon", "--force"), "-clients")
+	s.expect("the room afterwards", admin.Must("GET /rooms/Sales/messages?id=%d", forward), "clients")
+
+	exported := func(query string) string {
+		return pooltest.ZipContents(t, admin.Do("GET /case/zip?format=jsonl&around=0&%s", query).Text, "")
+	}
+	s.expect("an export by terms", exported("filter=falcon&room=Sales"), "clients out")
+	s.expect("an export that withholds the original", exported("filter=falcon+OR+guess&withhold_room=Research"),
+		"a guess", "-clients out")
+	s.expect("the export of somebody who may not read it", exported("filter=falcon+OR+guess&user=cat"),
+		"a guess", "-clients out")
+	s.expectReviews()
+
+	s.holdSales()
+	s.expectKept("the original", original, true)
+	s.expectKept("a message that Cat could not read", unread, false)
+	s.expectKept("another message", free, false)
+	s.expect("room rm", s.pool.Run("room", "rm", "Research", "--force"), "Inquiry")
+	s.expect("room clear", admin.Do(`POST /rooms/Research/clear {"end_date":"2200-01-01T00:00:00Z"}`), "Inquiry")
+	s.pool.Run("user", "erase", "ann", "--force")
+	s.expect("the original after `user erase`", admin.Must("GET /rooms/Research/messages"), "downgraded", "friday")
+
+	s.pool.Stop()
+	s.pool.Start()
+	s.expectKept("the original after a restart", original, true)
+	copied := &forwardScene{t: t, pool: s.pool.Another(t)}
+	copied.pool.MustRun("data", "import", exportData(t, s.pool), "--force")
+	pooltest.Until(t, "the forward in the imported copy", func() bool {
+		return strings.Contains(copied.pool.Admin().Must("GET /messages?filter=falcon&room=Sales").Text, "clients")
+	})
+}
+
+// expectReviews checks the review of Bob's forward, without and with a barrier between the reviewer and Ann.
+func (s *forwardScene) expectReviews() {
+	admin := s.pool.Admin()
+	admin.Must(`POST /users {"user":"rita"}`)
+	admin.Must(`PATCH /admins/rita@%s {"roles":{"set":["compliance-officer"]}}`, pooltest.Domain)
+	reviewer := s.pool.NewAdmin("rita@" + pooltest.Domain)
+	items := pooltest.Decode[[]struct{ Item, Author string }](s.t, reviewer.Must("GET /review/items"))
+	var item string
+	for _, listed := range items {
+		if strings.Contains(listed.Author, "bob") {
+			item = cmp.Or(item, listed.Item)
+		}
+	}
+	s.expect("the review", reviewer.Must("GET /review/context?item=%s", item), "falcon on friday", "-heron")
+	admin.Must(`POST /groups {"name":"East","members":{"add":["ann"]}}`)
+	admin.Must(`POST /groups {"name":"West","members":{"add":["rita"]}}`)
+	admin.Must(`POST /walls {"name":"Deals","between":"East","and":"West"}`)
+	s.expect("the review across a barrier", reviewer.Must("GET /review/context?item=%s", item),
+		`"left_out":true`, "-falcon", "-Research")
+	admin.Must("DELETE /walls/Deals")
+}
+
+// The links that the previous release has stored count by the rights of their time.
+func TestUpgradeRecordsEarlierForwards(t *testing.T) {
+	if os.Getenv(releasedPrograms) == "" {
+		t.Skip("needs the program of the previous release: make test-long")
+	}
+	t.Parallel()
+	s := newForwardScene(t, previousProgram())
+	ids := map[string]uint64{}
+	for _, word := range []string{"falcon", "unread", "hiddenbefore", "hiddenlater", "mixed", "free"} {
+		ids[word] = s.post("ann", s.research, word)
+	}
+	hide := func(word string) {
+		s.pool.Admin().Must(`POST /rooms/Research/messages/remove {"id":%d,"hide":true}`, ids[word])
+	}
+	hide("hiddenbefore")
+	for _, word := range []string{"falcon", "hiddenbefore", "hiddenlater"} {
+		s.post("bob", s.sales, "look "+linkTo(s.research, ids[word]))
+	}
+	s.post("cat", s.sales, "a guess "+linkTo(s.research, ids["unread"]))
+	s.post("bob", s.sales, "early "+linkTo(s.research, ids["free"]+1))
+	ids["later"] = s.post("ann", s.research, "later")
+	hide("hiddenlater")
+
+	s.pool.Stop()
+	s.pool.Nodes[0].Program, s.pool.Program = s.pool.NewestProgram(), s.pool.NewestProgram()
+	s.pool.Start()
+	s.post("bob", s.sales, "look "+linkTo(s.research, ids["mixed"]))
+	s.pool.Admin().Must(`PATCH /rooms/Research {"members":{"set":["ann","cat"]}}`)
+	s.holdSales()
+	s.pool.MustRun("pool", "upgrade", "finish", "--force")
+	s.pool.ForgetPrevious()
+	pooltest.Until(t, "the end of the scan", func() bool { return len(s.pool.Events(1, "kind=forwards_recorded")) > 0 })
+
+	for word, id := range ids {
+		s.expectKept(word, id, slices.Contains([]string{"falcon", "hiddenlater", "mixed"}, word))
+	}
+	s.expect("Cat's search", s.browsers["cat"].Must("GET /messages?text=falcon+OR+unread"), "look", "-guess")
+}
