@@ -76,6 +76,29 @@ type Asked struct {
 	WithRooms bool
 	// WithoutMatches leaves out all kinds of events that can reveal a content policy or its matches.
 	WithoutMatches bool
+	// WithoutAdministration leaves out what administration describes. It needs SelectedOnly.
+	WithoutAdministration bool
+	// ByAuthor says that People does not select the messages that they imported for others.
+	ByAuthor bool
+	// FromEvent says that First is later than Since requires.
+	FromEvent bool
+	// RoomRanges has the rooms that are selected only in some ranges of events.
+	RoomRanges RoomRanges
+}
+
+// RoomRanges has the ranges of events to which some rooms are limited.
+type RoomRanges map[event.RoomID]event.OffsetRanges
+
+// Excludes reports whether an event is in one of the rooms, or searches one, outside of its ranges.
+func (r RoomRanges) Excludes(e *event.Envelope) bool {
+	if len(r) == 0 {
+		return false
+	}
+	isOutside := func(room event.RoomID) bool { return r[room] != nil && !r[room].Has(e.Offset) }
+	if search, ok := e.Event.(*event.MessageSearched); ok {
+		return slices.ContainsFunc(search.Rooms, isOutside)
+	}
+	return isOutside(e.Room)
 }
 
 // Find starts a case: it finds the rooms and people that an auditor has named, in the log up to head, because a name can
@@ -123,6 +146,9 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 // Asked returns what the auditor has asked for.
 func (c *Case) Asked() Asked { return c.asked }
 
+// LeaveOutMatches sets Asked.WithoutMatches. A case with a Plan needs that, because a match has words of its message.
+func (c *Case) LeaveOutMatches() { c.asked.WithoutMatches = true }
+
 // CatchUp reads the log up to an event. That may add to ByOthers.
 func (c *Case) CatchUp(ctx context.Context, src Source, to event.Offset) error {
 	return c.follow(ctx, src, to)
@@ -130,8 +156,12 @@ func (c *Case) CatchUp(ctx context.Context, src Source, to event.Offset) error {
 
 // Limits returns the rooms, people and times of the case, for the record of its export.
 func (c *Case) Limits() event.Disclosure {
-	return event.Disclosure{Rooms: c.notWithheld(c.Rooms), Since: c.asked.Since, Until: c.asked.Until,
+	limits := event.Disclosure{Rooms: c.notWithheld(c.Rooms), Since: c.asked.Since, Until: c.asked.Until,
 		People: c.tenures(), Conversations: c.notWithheld(c.ByOthers().Rooms())}
+	if c.asked.FromEvent {
+		limits.First = c.asked.First
+	}
+	return limits
 }
 
 // tenures returns the addresses of the people, each with the time in which it is selected.
@@ -172,7 +202,7 @@ type batch struct {
 
 // late counts a message that was posted in the time of the case, and imported, corrected or withdrawn after it.
 func (c *Case) late(e *event.Envelope) {
-	if c.asked.Until == 0 || e.At <= c.asked.Until {
+	if c.asked.Until == 0 || e.At <= c.asked.Until || c.asked.RoomRanges.Excludes(e) {
 		return
 	}
 	in := func(posted event.Time) bool { return posted >= c.asked.Since && posted <= c.asked.Until }
@@ -238,7 +268,8 @@ func (c *Case) GoByPosting(ctx context.Context, src Source, now *chat.State, las
 func (c *Case) Corrected() Later { return c.sum(c.newer) }
 
 func (c *Case) selects(k batch) bool {
-	byPeople := len(c.People) == 0 || slices.Contains(c.People, k.author) || slices.Contains(c.People, k.by)
+	byPeople := len(c.People) == 0 || slices.Contains(c.People, k.author) ||
+		!c.asked.ByAuthor && slices.Contains(c.People, k.by)
 	return c.hasRoom(k.room) && (byPeople || k.received || c.direct.theirs[k.room])
 }
 
@@ -356,16 +387,15 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if err := c.needCreations(ctx, src, need, first, last); err != nil {
 		return nil, err
 	}
-	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
-		isCase: true}
+	filter := c.scopeFilter()
+	if c.asked.WithoutAdministration {
+		filter.administration = &administration{people: filter.people, rooms: set(reading.writtenIn)}
+	}
 	filter.withheld, filter.omission, filter.sieve = c.withheld, c.Omission, culling.NewSieve(c.Plan)
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
 	}
 	filter.selectedOnly, filter.withoutMatches = c.asked.SelectedOnly, c.asked.WithoutMatches
-	if c.ByPosting {
-		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
-	}
 	log, lost, state := without{src, gone}, map[event.Offset]event.Envelope{}, at
 	var shown *logreplay.Sessions
 	openPart := func(until event.Offset) (Cut, iter.Seq2[event.Envelope, error], error) {

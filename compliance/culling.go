@@ -42,11 +42,18 @@ func (c *Case) visitSealed(cut Cut, e *event.Envelope) error {
 // ScopeTest returns a function that reports whether an event in the range of the case is in its scope, whatever Plan
 // says. It is false for events outside of rooms. The case must have caught up with its checkpoint.
 func (c *Case) ScopeTest() func(*event.Envelope) bool {
-	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers()}
-	if c.ByPosting {
-		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
-	}
+	filter := c.scopeFilter()
 	return func(e *event.Envelope) bool {
 		return e.Room != "" && !c.withheld.hasRoom(e.Room) && filter.wants(new(cursor), e)
 	}
+}
+
+// scopeFilter returns the filter for the rooms, people and period of the case. It leaves nothing of these out.
+func (c *Case) scopeFilter() *Filter {
+	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
+		byAuthor: c.asked.ByAuthor, roomRanges: c.asked.RoomRanges, isCase: true}
+	if c.ByPosting {
+		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
+	}
+	return filter
 }

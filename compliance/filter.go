@@ -23,6 +23,8 @@ type Filter struct {
 	kinds      map[string]bool
 	people     map[event.Principal]bool
 	during     event.Tenures // narrows people
+	byAuthor   bool          // see Asked
+	roomRanges RoomRanges
 	// byOthers says where a case also selects what others wrote.
 	byOthers recipients.Received
 	// selectedOnly says that the case must reveal nothing of other events.
@@ -32,8 +34,9 @@ type Filter struct {
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
 
-	withheld *withholding // nil: no room is
-	omission *omission.Omission
+	withheld       *withholding // nil: no room is
+	omission       *omission.Omission
+	administration *administration // nil: it is selected
 
 	sieve  *culling.Sieve              // of a case with a plan
 	sealed func(*event.Envelope) error // unless nil, gets each event that the sieve seals
@@ -96,7 +99,9 @@ func (f *Filter) beyond(e *event.Envelope) bool {
 }
 
 // omits reports whether a case leaves out an event that it selects, because of what events of its kind can reveal.
-func (f *Filter) omits(e *event.Envelope) bool { return f != nil && f.omission.Omits(e) }
+func (f *Filter) omits(e *event.Envelope) bool {
+	return f != nil && (f.administration.includes(e) || f.omission.Omits(e))
+}
 
 // shown returns a selected event as the output may have it.
 func (f *Filter) shown(e event.Envelope) event.Envelope {
@@ -112,6 +117,9 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f != nil {
 		f.omission.Seal(&e)
 	}
+	if f != nil && f.administration != nil && omission.HasOnlyQuery(&e) {
+		e.Event, e.Erased = event.WithoutBody(e.Event, e.Salted), false
+	}
 	if f.beyond(&e) {
 		search := *e.Event.(*event.MessageSearched)
 		if search.Query.Text = ""; e.Salted { // otherwise they are in the stored bytes
@@ -124,9 +132,14 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 
 func (f *Filter) anybody() bool { return f == nil || len(f.people) == 0 }
 
-// by reports whether an event is by a person of the filter. An imported message is by its author and by who imported it.
+// isActor reports whether the filter has the address that caused an event, and selects the event for that.
+func (f *Filter) isActor(e *event.Envelope) bool {
+	return f.people[e.By] && (!f.byAuthor || e.Kind() != event.KindMessageImported)
+}
+
+// by reports whether an event is by a person of the filter. An imported message is by its author too.
 func (f *Filter) by(e event.Envelope) bool {
-	if f.anybody() || f.people[e.By] && f.during.Allows(e.By, e.At) {
+	if f.anybody() || f.isActor(&e) && f.during.Allows(e.By, e.At) {
 		return true
 	}
 	v, ok := e.Event.(*event.MessageImported)
@@ -142,7 +155,7 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 		return false
 	}
 	before := at.state
-	if f.period != nil && !f.period.Has(e, f.people[e.By]) {
+	if f.period != nil && !f.period.Has(e, f.isActor(e)) || f.roomRanges.Excludes(e) {
 		return false
 	}
 	kind := len(f.kinds) == 0 || f.kinds[e.Kind().String()]

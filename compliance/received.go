@@ -99,20 +99,6 @@ func (c *Case) ByOthers() recipients.Received {
 	return c.received.ranges.WithWholeRooms(c.Conversations())
 }
 
-// ByOthersWithRooms returns what ByOthers would if the auditor had asked for Asked.WithRooms.
-func (c *Case) ByOthersWithRooms(ctx context.Context, src Source) (recipients.Received, error) {
-	wide := *c
-	wide.asked.WithRooms, wide.asked.WithConversations = true, true
-	wide.direct, wide.received = newConversations(), newReception(c.received.base)
-	if err := wide.findConversations(ctx, src, 1, c.read); err != nil {
-		return nil, err
-	}
-	if err := wide.findReceived(ctx, src, 1, c.read); err != nil {
-		return nil, err
-	}
-	return wide.ByOthers(), nil
-}
-
 // note follows a selected event. They must ascend.
 func (r *reception) note(e *event.Envelope) {
 	ranges := r.ranges[e.Room]

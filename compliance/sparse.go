@@ -18,6 +18,8 @@ type reading struct {
 	src      Source
 	before   *chat.State           // before the first event of the case
 	removals auditindex.Candidates // what may have removed a text or file of the case
+	// writtenIn is the result of roomsWrittenIn. Without partial, only Asked.WithoutAdministration sets it.
+	writtenIn []event.RoomID
 
 	// partial is nil if all events are read and folded. The other fields are then unused.
 	partial   *logreplay.Partial
@@ -37,7 +39,11 @@ func (c *Case) planReading(ctx context.Context, src Source, first, last, size ev
 	}
 	removals := c.asked.Index.Erasures(c.descriptions(before, first, last), size)
 	removals.Add(c.asked.Index.Find(first, size, removing))
-	return &reading{src: src, before: before, removals: removals}, nil
+	r := &reading{src: src, before: before, removals: removals}
+	if c.asked.WithoutAdministration {
+		r.writtenIn, err = c.roomsWrittenIn(ctx, src, first, last)
+	}
+	return r, err
 }
 
 // planSparse is planReading for a case that reads only its own events, and what they depend on.
@@ -55,7 +61,7 @@ func (c *Case) planSparse(ctx context.Context, src Source, first, last, size eve
 	if !c.NoRecipients {
 		withRecipients = c.notWithheld(writtenIn)
 	}
-	r := &reading{src: src, unchained: alone, partial: logreplay.ForRooms(withRecipients, hasSessions)}
+	r := &reading{src: src, writtenIn: writtenIn, unchained: alone, partial: logreplay.ForRooms(withRecipients, hasSessions)}
 	if r.before, err = c.beginReplay(ctx, src, r.partial, first, last); err != nil {
 		return nil, err
 	}
@@ -142,7 +148,7 @@ func (c *Case) mayInvolvePeople(e *event.Envelope) bool {
 	message, _ := event.MessageOf(e)
 	_, acted := slices.BinarySearch(c.People, e.By)
 	_, wrote := slices.BinarySearch(c.People, message.By)
-	return acted || wrote
+	return wrote || acted && (!c.asked.ByAuthor || e.Kind() != event.KindMessageImported)
 }
 
 // descriptions returns the candidates for the events from which a room has its description during the case.

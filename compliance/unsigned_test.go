@@ -101,6 +101,10 @@ func TestUnsigned(t *testing.T) {
 	for _, name := range []string{"id", "since", "until", "complete"} { // see TestSupervisionWithChangedFiles
 		fields["supervision."+name] = true
 	}
+	for _, name := range []string{"from_event", "room_ranges", "room_ranges.room", "room_ranges.ranges",
+		"room_ranges.ranges.first", "room_ranges.ranges.last", "by_author", "without_administration"} {
+		fields["case."+name] = true // the verdict names each; see TestNarrowedSelectionDoesNotPassForAWiderOne
+	}
 	for _, c := range []struct {
 		field, what string
 		dir         fstest.MapFS

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -85,7 +86,7 @@ func (p *Proof) checkCustodians() error {
 				FileProof)
 		}
 	}
-	return p.checkReceived()
+	return cmp.Or(p.checkReceived(), p.checkNarrowing())
 }
 
 // checkHidden returns an error if the list of hidden messages is malformed.

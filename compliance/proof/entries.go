@@ -215,7 +215,7 @@ func (v *verifier) room(id event.RoomID) *Room {
 // parts takes the files of a case as if there were receipts for them, and checks that the events cover its time, and only that.
 func (v *verifier) parts() {
 	c, r := v.proof.Case, v.report
-	early := r.First > 1 && (c.Since == 0 || r.Before == 0 || r.Before >= c.Since)
+	early := r.First > 1 && !c.FromEvent && (c.Since == 0 || r.Before == 0 || r.Before >= c.Since)
 	late := uint64(r.Last) < uint64(r.Checkpoint.Size) && (c.Until == 0 || r.After <= c.Until)
 	to := r.To
 	if v.indexed != nil { // it ends before the marker of its index at the latest

@@ -97,6 +97,10 @@ var features = []featureRule{
 	exportFeature("unsearched_files", (*Case).listsUnsearched),
 	exportFeature("omitted_kinds", func(c *Case) bool { return len(c.OmittedKinds) > 0 }),
 	exportFeature("sealed_purges", func(c *Case) bool { return len(c.SealedPurges) > 0 }),
+	exportFeature("from_event", func(c *Case) bool { return c.FromEvent }),
+	exportFeature("room_ranges", func(c *Case) bool { return len(c.RoomRanges) > 0 }),
+	exportFeature("by_author", func(c *Case) bool { return c.ByAuthor }),
+	exportFeature("without_administration", func(c *Case) bool { return c.WithoutAdministration }),
 	exportFeature("mentioned", func(c *Case) bool { return len(c.Mentioned) > 0 }),
 }
 

@@ -180,7 +180,11 @@ func (p *Proof) scope(marker event.Offset) *index.Scope {
 		Period: event.Period{Since: c.Since, Until: c.Until}, ByPosting: c.ByPosting,
 		Rooms: c.Rooms, Withheld: c.withheldRooms(), People: c.People, During: c.During,
 		WithConversations: c.WithConversations, Conversations: c.Conversations, Received: c.receivedRanges(),
+		RoomRanges: rangesByRoom(c.RoomRanges), OmitsAct: c.mayOmitAct,
 		OmitsKind: func(kind event.Kind) bool {
+			if c.mayOmitAnywhere(kind) {
+				return true
+			}
 			if kind == event.KindMessageSearched { // the index does not say whether it was also in a withheld room
 				return len(c.Withheld) > 0 && len(c.Rooms) == 0
 			}

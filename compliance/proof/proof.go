@@ -148,6 +148,7 @@ type Case struct {
 	Guests []guestlist.Guest `json:"guests,omitempty"`
 
 	Custodians
+	Narrowing
 }
 
 // CaseLater counts messages that were posted in the time of a case and are not in it, because they were imported after it.

@@ -18,8 +18,12 @@ type ReceivedRoom struct {
 
 // receivedRanges returns Received by room.
 func (c *Custodians) receivedRanges() map[event.RoomID]event.OffsetRanges {
-	byRoom := make(map[event.RoomID]event.OffsetRanges, len(c.Received))
-	for _, r := range c.Received {
+	return rangesByRoom(c.Received)
+}
+
+func rangesByRoom(rooms []ReceivedRoom) map[event.RoomID]event.OffsetRanges {
+	byRoom := make(map[event.RoomID]event.OffsetRanges, len(rooms))
+	for _, r := range rooms {
 		byRoom[r.Room] = r.Ranges
 	}
 	return byRoom
@@ -132,7 +136,7 @@ func (c *receptionCheck) check(e *event.Head, selected bool, by *contents.Select
 		}
 	}
 	message, isMessage := event.MessageOf(&e.Envelope)
-	inRooms := len(by.Rooms) == 0 || slices.Contains(by.Rooms, e.Room)
+	inRooms := (len(by.Rooms) == 0 || slices.Contains(by.Rooms, e.Room)) && !by.IsOutOfRange(e)
 	if selected || !isMessage || !inRooms || by.Period != nil && !by.Period.Has(&e.Envelope, false) {
 		return nil
 	}

@@ -308,6 +308,8 @@ func (c *comparison) reach(o event.Offset) error {
 				c.files.Selection.Conversations, c.files.Selection.Received = c.proof.Case.Conversations, c.received
 				c.files.Selection.WithoutMatches = c.proof.Case.WithoutMatches
 				c.files.Selection.OmittedKinds = c.proof.Case.OmittedKinds
+				c.files.Selection.ByAuthor = c.proof.Case.ByAuthor
+				c.files.Selection.RoomRanges = rangesByRoom(c.proof.Case.RoomRanges)
 			}
 			c.files.Selection.Withheld = c.proof.Case.withheldRooms()
 			if x := c.proof.Case; x != nil && x.ByPosting {
@@ -447,6 +449,9 @@ func (c *comparison) open(e *event.Head, d *delivery, wanted bool) (known parts,
 			return known, false, err
 		}
 		rest.label = nil
+	}
+	if isCase && c.proof.Case.hidesQuery(e) {
+		return known, false, rest.open(e)
 	}
 	if wanted && (e.Salted || d.format == event.Format03) && c.proof.Case.beyond(e.Event) &&
 		!contents.Omits(adapter, e.Event) {

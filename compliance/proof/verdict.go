@@ -191,6 +191,7 @@ func (r *Report) coverage() sentences {
 			"settings, because they can reveal other rooms, withheld texts, legal holds or supervision. "+
 			"The field omitted_kinds in proof.json names their kinds.")
 		out.count(len(c.SealedPurges), "Erasures for which the export does not say why they spared some messages")
+		out = append(out, r.narrowingSentences()...)
 	}
 	imported := 0
 	for _, n := range r.Said.Imported {

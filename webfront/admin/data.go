@@ -62,7 +62,7 @@ func (a *API) dataRoutes() []core.Route {
 				{Name: "scope", Many: true, Doc: "only these categories, their rooms and messages",
 					Exists: objects.FoundBy(objects.FindCategory)},
 				{Name: "start_date", Kind: "date-time", Doc: "only messages posted at or after this time"},
-				{Name: "files", Kind: "boolean", Doc: "also export the files that these messages link to"}}},
+				{Name: "files", Kind: "boolean", Default: true, Doc: "also export the files that these messages link to"}}},
 		{Method: "POST", Path: "/data/import", Right: roles.DataImport, Imports: true, Upload: true,
 			Lines: true, Out: exportformat.Result{}, MaxBody: maxArchive, Handle: a.importData,
 			Params: []core.Param{core.WhatIf, importReason, {Name: "overwrite", Kind: "boolean",
@@ -90,10 +90,12 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 		}
 		sel.Scope = append(sel.Scope, c.ID)
 	}
-	if q.Get("files") == "true" {
-		if sel.Files = a.Files; a.Files == nil {
-			return chat.Refuse(chat.CodeUnavailable, "this node does not have the files that users share; ask another one")
-		}
+	switch files := q.Get("files"); {
+	case files == "false":
+	case a.Files != nil:
+		sel.Files = a.Files
+	case files == "true":
+		return chat.Refuse(chat.CodeUnavailable, "this node does not have the files that users share; ask another one")
 	}
 	if err := a.core.RecordRead(r, dataExportScope(s, &sel)); err != nil {
 		return err

@@ -22,9 +22,10 @@ import (
 // listing is a request for messages that are answered as lines, room by room.
 type listing struct {
 	state  *chat.State
-	only   []chat.Room // the rooms that the request names
-	typed  string      // the words, with a list as one query
-	search bool        // the words are those of a search, and not a filter
+	only   []chat.Room          // the rooms that the request names
+	typed  string               // the words, with a list as one query
+	search bool                 // the words are those of a search, and not a filter
+	hold   *adminapi.HoldBounds // may be nil
 
 	own      core.Selection      // what the people whom the request names have written
 	people   event.Tenures       // who they are
@@ -155,13 +156,16 @@ func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) 
 			return nil, err
 		}
 	}
-	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles}
+	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles, Hold: l.hold}
 	asked.Text = l.typed
 	if err := core.WarnOfUnsearchedFiles(w, r, d, asked, l.byOthers, texts); err != nil {
 		return nil, err
 	}
 	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
 	texts = slices.DeleteFunc(texts, func(t desk.OtherText) bool {
+		if !l.hold.Covers(t.Room, t.Offset) {
+			return true
+		}
 		filter := own
 		if t.ReceivedIn(l.byOthers) {
 			filter = anybody
@@ -257,7 +261,7 @@ func (a *API) selectedIn(ctx context.Context, l *listing, room chat.Room) iter.S
 	return sel.Of(l.state, func(yield func(core.StoredMessage, error) bool) {
 		for m, err := range a.core.ByTime(ctx, l.state, room, *sel) {
 			theirs := sel == &l.own || l.byOthers.Has(room.ID, m.Offset) || l.people.Has(m.By, m.At)
-			if (err != nil || theirs) && !yield(m, err) {
+			if (err != nil || theirs && l.hold.Covers(room.ID, m.Offset)) && !yield(m, err) {
 				return
 			}
 		}

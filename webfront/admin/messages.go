@@ -129,7 +129,7 @@ func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) error {
 	if strings.TrimSpace(v.Get("filter")) == "" {
 		return chat.Refuse(chat.CodeInvalid, "there is no word to find")
 	}
-	l := &listing{state: s, search: true}
+	l := &listing{state: s, search: true, hold: core.HoldBoundsOf(r)}
 	for _, name := range v["room"] {
 		room, err := objects.FindRoom(s, name)
 		if err != nil {

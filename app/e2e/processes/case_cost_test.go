@@ -62,6 +62,7 @@ func TestCaseOfAMonth(t *testing.T) {
 		out := filepath.Join(t.TempDir(), "case")
 		at, busy := time.Now(), worked(pid)
 		p.parley("case", "export", "--dir", p.dir, "--room", "Room 0", "--room", "Room 1", "--room", "Room 2", "--user", "user0", "--user", "user1",
+			"--with-rooms=false", "--selected-only=false",
 			"--since", began.AddDate(0, 5, 0).Format(time.DateOnly), "--until", began.AddDate(0, 6, -1).Format(time.DateOnly), "--out", out)
 		exported, cpu = min(exported, time.Since(at)), min(cpu, worked(pid)-busy)
 		at = time.Now()

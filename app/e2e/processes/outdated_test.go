@@ -78,7 +78,7 @@ func (p *outdatedPool) finishAndCheck() {
 	p.clients.endWithEachPostOnce()
 	contains(p.t, p.succeeds("parley", "hold", "get", "case 17"), "a letter")
 	key, export, archive := filepath.Join(p.dir, "pool.vkey"), p.t.TempDir()+"/export", p.t.TempDir()+"/archive"
-	p.succeeds("parley", "case", "export", "--room", "Lobby", "--out", export)
+	p.succeeds("parley", "case", "export", "--room", "Lobby", "--selected-only=false", "--out", export)
 	proven(p.t, key, export)
 	p.succeeds("parley", "feed", "prove", "--feed", "archive", "--out", archive)
 	proven(p.t, key, archive)

@@ -75,10 +75,10 @@ func TestProfileTextsInRecords(t *testing.T) {
 			contains(t, records, string(event.ProfilesID))
 		}
 	}
-	selected := prove(append(export, "--user", "bob", "--selected-only", "--format", "jsonl")...)
+	selected := prove(append(export, "--user", "bob", "--selected-only=false", "--format", "jsonl")...)
 	contains(t, recordsIn(t, selected, "jsonl"), "selling quokkas")
 	prove(append(export, "--user", "alice", "--with-rooms")...)
-	prove(append(export, "--user", "bob", "--with-rooms", "--selected-only")...)
+	prove(append(export, "--user", "bob", "--with-rooms=false", "--selected-only=false")...)
 	prove(append(export, "--room", "Lobby")...)
 
 	p.until("the mail about the profile", time.Minute, func() bool {

@@ -49,6 +49,10 @@ func markInHold(w *world, m *message) {
 // compareMattersWithExports checks that each hold has the terms and marks that it was given, and that its export
 // follows them and is listed.
 func compareMattersWithExports(w *world, complain complaint) {
+	withholds := false
+	for _, set := range w.matters {
+		withholds = withholds || slices.Contains(slices.Collect(maps.Values(set.marks)), "withhold")
+	}
 	for _, name := range slices.Sorted(maps.Keys(w.holds)) {
 		set := w.matters[name]
 		if set == nil {
@@ -72,12 +76,12 @@ func compareMattersWithExports(w *world, complain complaint) {
 			complain("a hold does not list its export", "%s: %+v", name, listed.Exports)
 		}
 		covered := w.wordsOfOwnTexts(w.officer().Do(search, name, ""))
-		set.compareExport(w.wordsIn(pooltest.ZipContents(w.t, export.Text, "")), covered, hits, complain)
+		set.compareExport(w.wordsIn(pooltest.ZipContents(w.t, export.Text, "")), covered, hits, withholds, complain)
 	}
 }
 
-func (set *matter) compareExport(exported, covered, hits wordSet, complain complaint) {
-	withholds := slices.Contains(slices.Collect(maps.Values(set.marks)), "withhold") // also quotations and copies
+// compareExport allows any message to be missing if a hold withholds something, because of quotations and copies.
+func (set *matter) compareExport(exported, covered, hits wordSet, withholds bool, complain complaint) {
 	for _, text := range covered.sorted() {
 		switch mark := set.marks[text.message]; {
 		case mark == "withhold" && exported[text]:

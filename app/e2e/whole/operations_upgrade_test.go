@@ -75,11 +75,14 @@ func (w *world) placesWithout(program string) (places []int) {
 // ifPrevious returns parameters of the admin API if the node that answers administrators has the previous release. That
 // release needs them for what is now the default.
 func (w *world) ifPrevious(parameters string) string {
-	if w.pool.Running()[0].Program == w.pool.NewestProgram() {
+	if w.servesNewest() {
 		return ""
 	}
 	return parameters
 }
+
+// servesNewest reports whether the node that administrators ask has this version.
+func (w *world) servesNewest() bool { return w.pool.Running()[0].Program == w.pool.NewestProgram() }
 
 // allTexts is ifPrevious for a compliance search that must also find what is no message.
 func (w *world) allTexts() string { return w.ifPrevious("all_texts=true&") }

@@ -220,7 +220,8 @@ func compareCountsWithLists(w *world, complain complaint) {
 		}
 	}
 	for _, r := range w.existingRooms() {
-		count := pooltest.Decode[struct{ Messages int }](w.t, w.admin().Do("GET /case/count?room=%s", r.id)).Messages
+		counted := w.admin().Do("GET /case/count?%sroom=%s", w.despiteMarks(), r.id)
+		count := pooltest.Decode[struct{ Messages int }](w.t, counted).Messages
 		if posts := w.pool.Events(1, "kind=posted&kind=message_imported", "room="+r.id); count != len(posts) {
 			complain("an export counts other messages than the audit log lists", "%s: %d and %d", r, count, len(posts))
 		}

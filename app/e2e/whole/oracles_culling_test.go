@@ -48,7 +48,7 @@ func (w *world) exportAndVerify(text *word, options ...string) {
 		command = append(command, "--room", text.room.id)
 	}
 	if w.dice.oneIn(2) {
-		command = append(command, "--selected-only")
+		command = append(command, "--selected-only=false")
 	}
 	made := w.pool.Run(append(command, "--out", out)...)
 	w.traceOutcome("an administrator", "parley "+strings.Join(command, " "), made.OK(), made)
@@ -79,7 +79,7 @@ func searchCulledExports(w *world, complain complaint) {
 			query.Set("filter", termFor(hit.versions[0]))
 			query.Set("around", pick(w.dice, "0", "1"))
 		}
-		zipped := w.officer().Must("GET /case/zip?%s", query.Encode()).Text
+		zipped := w.officer().Must("GET /case/zip?%s%s", w.despiteMarks(), query.Encode()).Text
 		exported, listed := w.wordsIn(pooltest.Decoded(w.t, zipped)), w.listedIn(zipped)
 		if !exported[hit.versions[0]] {
 			complain("an export by terms lacks a hit", "%s, with %v", hit, query)

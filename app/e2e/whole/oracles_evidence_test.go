@@ -16,18 +16,28 @@ import (
 	"parley/internal/testutil/diskscan"
 )
 
-// exportCase returns all files of an eDiscovery export as one text.
+// exportCase returns all files of an eDiscovery export as one text. It withholds no message for a mark.
 func (w *world) exportCase(query string) string {
-	export := w.officer().Must("GET /case/zip?%sformat=jsonl&%s", w.ifPrevious("version=7&"), query)
+	export := w.officer().Must("GET /case/zip?%s%sformat=jsonl&%s", w.ifPrevious("version=7&"), w.despiteMarks(), query)
 	return pooltest.ZipContents(w.t, export.Text, "")
 }
 
-// compareExportsWithShown checks that a person's export has every stored message that the person was sent, and no text
-// of a secret room in which the person never had a role.
+// despiteMarks returns the parameter that makes an export produce marked messages, if the test has marked any.
+func (w *world) despiteMarks() string {
+	for _, set := range w.matters {
+		if len(set.marks) > 0 && w.servesNewest() {
+			return "withhold_marked=false&"
+		}
+	}
+	return ""
+}
+
+// compareExportsWithShown checks that a person's default export has every stored message that the person was sent, and
+// no text of a secret room in which the person never had a role.
 func compareExportsWithShown(w *world, complain complaint) {
 	stored := w.storedMessages()
 	for _, p := range w.present() {
-		exported := w.wordsIn(w.exportCase("selected_only=true&with_rooms=true&user=" + p.name))
+		exported := w.wordsIn(w.exportCase(w.ifPrevious("selected_only=true&with_rooms=true&") + "user=" + p.name))
 		for _, lacking := range p.shownWords().without(exported) {
 			if stored[lacking] {
 				complain("a person's export lacks a message that they were sent",
@@ -48,14 +58,14 @@ func compareExportsWithShown(w *world, complain complaint) {
 	}
 }
 
-// searchExportsForWithheldRooms exports everybody's rooms but one, as the console does.
+// searchExportsForWithheldRooms exports everybody's rooms but one.
 func searchExportsForWithheldRooms(w *world, complain complaint) {
-	selection := "selected_only=true&with_rooms=true&without_policy_matches=true"
+	selection := w.ifPrevious("selected_only=true&with_rooms=true&without_policy_matches=true&")
 	for _, p := range w.present() {
-		selection += "&user=" + p.name
+		selection += "user=" + p.name + "&"
 	}
 	for _, r := range w.existingRooms() {
-		exported := w.exportCase(selection + "&withhold_room=" + r.id)
+		exported := w.exportCase(selection + "withhold_room=" + r.id)
 		for line := range strings.Lines(exported) {
 			leaked := slices.DeleteFunc(w.wordsIn(line).sorted(), func(text *word) bool { return text.room != r })
 			if len(leaked) > 0 {
@@ -100,14 +110,14 @@ func compareListedHoldsWithCustodians(w *world, complain complaint) {
 
 // verifyProofs makes each kind of proof, and gives it to parley-verify.
 func verifyProofs(w *world, complain complaint) {
-	format := pick(w.dice, exportFormats...)
+	format, eitherWay := pick(w.dice, exportFormats...), pick(w.dice, "true", "false")
 	proofs := [][]string{
-		{"case", "export", "--format", format, "--room", w.someRoom().id},
-		{"case", "export", "--format", format, "--user", w.somebody().name, "--with-rooms", "--selected-only"},
+		{"case", "export", "--format", format, "--room", w.someRoom().id, "--selected-only=" + eitherWay},
+		{"case", "export", "--format", format, "--user", w.somebody().name},
 		{"feed", "prove", "--feed", pick(w.dice, w.feeds...)},
 	}
 	if w.admin().Do("GET /walls/Deals").OK() {
-		proofs = append(proofs, []string{"wall", "prove", "Deals"})
+		proofs = append(proofs, []string{"wall", "prove", "Deals", "--all-events=" + eitherWay})
 	}
 	if w.admin().Do("GET /supervisions/Desk").OK() {
 		proofs = append(proofs, []string{"supervision", "prove", "Desk"})
@@ -164,7 +174,7 @@ func searchForErasedWords(w *world, complain complaint) {
 	places := map[string]string{
 		"the audit log":         w.admin().Must("GET /log/events").Text,
 		"the compliance search": w.officer().Must("GET /messages?filter=%s", commonWord).Text,
-		"an eDiscovery export":  w.exportCase(""),
+		"an eDiscovery export":  w.exportCase("selected_only=false&without_policy_matches=false"),
 		"a data export":         w.admin().Must("GET /data/export").Text,
 	}
 	for _, node := range w.pool.Nodes {

@@ -46,6 +46,7 @@ var oracles = []oracle{
 	{"recorded reads", atChecks, compareRecordedReadsWithSent},
 	{"copies", atChecks, searchScreensForCopies},
 	{"exports", atChecks, compareExportsWithShown},
+	{discreetOracle, atChecks, searchDefaultExports},
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{cullingOracle, atChecks, searchCulledExports},
 	{termListOracle, atChecks, compareListWithItsTerms},

@@ -166,7 +166,11 @@ var plantedBugs = append([]plantedBug{
 		}},
 	{"exports", "a person's export lacks a message that they were sent", "post#1 browse#4", planted.Bug{
 		Name: "an export ignores with_rooms", File: "webfront/admin/internal/officer/case.go",
-		Is: "q.WithRooms = v.Get(", Becomes: "q.WithRooms = !BUG && v.Get(",
+		Is: ", reach.WithRooms", Becomes: ", reach.WithRooms && !BUG",
+	}},
+	{discreetOracle, namesOtherRoom, "post#1", planted.Bug{
+		Name: "an export has the acts of administrators", File: "webfront/admin/internal/officer/case.go",
+		Is: "q.WithoutAdministration = ", Becomes: "q.WithoutAdministration = !BUG && ",
 	}},
 	{"withheld rooms", "an export has a text of the room that it withholds", "post#1", planted.Bug{
 		Name: "an export ignores withhold_room", File: "webfront/admin/internal/officer/case.go",
@@ -219,7 +223,9 @@ var plantedBugs = append([]plantedBug{
 	{"matters", "the export of a hold has a withheld message",
 		"post#4 hold#5 hold#6 hold#7 hold-mark#11", planted.Bug{
 			Name: "the export of a hold ignores its marks", File: "webfront/admin/internal/officer/case.go",
-			Is: "marks.addTo(&q)", Becomes: "if !BUG { marks.addTo(&q) }",
+			Is: "if err := a.readCulling(",
+			Becomes: `if BUG { q.Marked, q.WithholdMessages = nil, nil }
+			if err := a.readCulling(`,
 		}},
 	{"proofs", "a proof does not verify: case", "post#1", planted.Bug{
 		Name: "the files of an export lack their last byte", File: "webfront/admin/internal/officer/case.go",

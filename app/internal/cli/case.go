@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/text/userinput"
 )
 
@@ -26,42 +28,45 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	var groups, withhold []string
-	var only, withConversations, withRooms, withoutMatches bool
+	var only, withConversations, withRooms, withoutMatches, withholdMarked bool
 	var culling cullingFlags
 	cmd := &cobra.Command{Use: "export", Short: "Write an eDiscovery export, with a proof that nothing is missing",
 		Args: cobra.NoArgs,
 		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
-  parley case export --group Traders --with-rooms --out traders.zip
-  parley case export --group Banking --with-rooms --filter 'falcon OR peregrine' \
+  parley case export --group Traders --out traders.zip
+  parley case export --group Banking --filter 'falcon OR peregrine' \
     --withhold-message 'Deal room/42=Legal advice' --out falcon.zip
   parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
-	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
+	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or received: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
 	cmd.Flags().StringArrayVar(&groups, "group", nil,
 		"the members of this `GROUP` in the period, as if --user named each one; can be repeated")
 	cmd.Flags().BoolVar(&withConversations, "with-conversations", false,
-		"for the people named, also what others wrote to them in direct conversations")
-	cmd.Flags().BoolVar(&withRooms, "with-rooms", false,
-		"for the people named, also what they received or read in any room; includes --with-conversations")
+		"for the people named, of all that they received only the direct conversations")
+	cmd.Flags().BoolVar(&withRooms, "with-rooms", true,
+		"for the people named, also what they received or read in any room or direct conversation")
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
 		"conversation, and only count its messages; named as for --room, but a name must mean one room; "+
 		"can be repeated")
 	culling.addTo(cmd)
-	cmd.Flags().BoolVar(&withoutMatches, "without-policy-matches", false, "leave out content policies, their "+
-		"matches, blocked texts, reviews, and the records of administrators that can name them")
+	cmd.Flags().BoolVar(&withoutMatches, "without-policy-matches", true, "leave out content policies, their "+
+		"matches, blocked texts and reviews; with --selected-only also what the people did as administrators")
+	cmd.Flags().BoolVar(&withholdMarked, "withhold-marked", true, "withhold the messages that any active legal hold "+
+		"marks to withhold; =false produces them, except for the marks of --hold, and is recorded")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "",
 		"only what happened at this `TIME` or earlier; a date includes the whole day (UTC)")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "",
-		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
+		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then; "+
+			"needs --selected-only=false")
 	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml, actiance, or rsmf for review "+
 		"tools; only csv and jsonl include what happens outside rooms, such as what administrators read "+
 		"or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+
 		"('parley manual compliance/archiving#options-of-the-adapters' lists the options of each format); "+
-		"can be repeated")
-	cmd.Flags().BoolVar(&only, "selected-only", false, "reveal nothing of other rooms and people, as for the other "+
-		"party of a dispute; the pool's index proves that nothing is missing")
+		"files=false leaves out the shared files; can be repeated")
+	cmd.Flags().BoolVar(&only, "selected-only", true, "reveal nothing of other rooms and people; with =false the "+
+		"proof has all events of the period, and does not rely on the pool's index")
 	hold := cmd.Flags().String("hold", "", "export what this legal `HOLD` covers, with its terms and marks, in the "+
 		"place of people and rooms; --since and --until narrow it further, and --filter replaces its terms")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
@@ -73,12 +78,15 @@ func (a *app) caseExportCmd() *cobra.Command {
 			return err
 		}
 		if only && earlier != "" {
-			return shell.Usagef("case export: --selected-only and --since-checkpoint cannot be used together: the proof that the log continues a checkpoint has hashes of other events")
+			return shell.Usagef("case export: --since-checkpoint needs --selected-only=false, because the proof " +
+				"that the audit log continues a checkpoint has hashes of other events. The export then reveals " +
+				"all activity of its period")
 		}
-		if withConversations && len(f.users)+len(groups) == 0 {
+		namesPeople := len(f.users)+len(groups) > 0
+		if withConversations && !namesPeople {
 			return shell.Usagef("case export: --with-conversations needs --user or --group")
 		}
-		if withRooms && len(f.users)+len(groups) == 0 {
+		if withRooms && cmd.Flags().Changed("with-rooms") && !namesPeople {
 			return shell.Usagef("case export: --with-rooms needs --user or --group")
 		}
 		q := f.query()
@@ -86,18 +94,20 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if *hold != "" {
 			q.Set("hold", *hold)
 		}
-		if withRooms {
-			q.Set("with_rooms", "true")
+		if cmd.Flags().Changed("with-rooms") {
+			q.Set(objects.WithRoomsKey, strconv.FormatBool(withRooms))
 		}
-		if withConversations {
-			q.Set("with_conversations", "true")
+		if cmd.Flags().Changed("with-conversations") {
+			q.Set(objects.WithConversationsKey, strconv.FormatBool(withConversations))
 		}
-		if withoutMatches {
-			q.Set("without_policy_matches", "true")
+		if !withholdMarked {
+			q.Set("withhold_marked", "false")
 		}
-		if only {
-			q.Set("selected_only", "true")
-		}
+		// A node of release 0.7 has other defaults. A later option replaces an earlier one.
+		objects.SpellOutReach(q, namesPeople)
+		q.Set("selected_only", strconv.FormatBool(only))
+		q.Set("without_policy_matches", strconv.FormatBool(withoutMatches))
+		options = append([]string{"files=true"}, options...)
 		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("case export: %w", err)
@@ -143,12 +153,12 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if w.FilesElsewhere > 0 {
 			a.Say("NOTE: %s", ediscovery.FilesElsewhereNote(w.FilesElsewhere))
 		}
-		if withRooms {
+		if q.Get(objects.WithRoomsKey) == "true" {
 			a.Say("rooms and direct conversations with what these people received or read: %d", w.RoomsReceived)
 		} else if withConversations {
 			a.Say("direct conversations with what others wrote: %d", len(w.Conversations))
 		}
-		if (withConversations || withRooms) && len(f.rooms) > 0 {
+		if (withConversations || q.Get(objects.WithRoomsKey) == "true") && len(f.rooms) > 0 {
 			a.Say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
 		}
 		if len(w.Rooms) > max(len(f.rooms), len(userinput.Split(f.rooms))) {
@@ -160,7 +170,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 				"their paths in the signed tree would give events from before format 0.3 away", w.Vouched)
 		}
 		if w.Unsalted > 0 {
-			a.Say("NOTE: %s. For a receiver who must not learn that, use --selected-only", unsalted(w.Unsalted))
+			a.Say("NOTE: %s. For a receiver who must not learn that, leave out --selected-only=false",
+				unsalted(w.Unsalted))
 		}
 		if len(w.Unshown) > 0 {
 			scope := "happens"
@@ -216,8 +227,9 @@ func sameCommand(cmd *cobra.Command, other map[string]string) string {
 			return
 		}
 		if f.Value.Type() == "bool" {
-			if f.Value.String() == "true" {
-				b.WriteString(" --" + f.Name)
+			b.WriteString(" --" + f.Name)
+			if f.Value.String() == "false" {
+				b.WriteString("=false")
 			}
 			return
 		}

@@ -67,7 +67,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 		case o.Name == "disable-exported-nodes":
 			fs.BoolVar(&d.disable, o.Name, false, shell.Help(o))
 		case o.Name == "files":
-			fs.BoolVar(&files, o.Name, false, shell.Help(o))
+			fs.BoolVar(&files, o.Name, true, shell.Help(o))
 		case o.Name == "force":
 			fs.BoolVar(&d.changes.Force, o.Name, false, shell.Help(o))
 		default:
@@ -93,9 +93,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 				q.Set(o.Key(), fmt.Sprint(v))
 			}
 		}
-		if files {
-			q.Set("files", "true")
-		}
+		q.Set("files", fmt.Sprint(files)) // a node of release 0.7 has another default
 		categories := text["category"].texts
 		if d.disable && slices.ContainsFunc(categories, userinput.NamesNothing) {
 			return shell.Usagef("%s: --category is empty, so nothing was exported or disabled; give it a value, "+

@@ -119,7 +119,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 				"Keep them: they may be the only record of lost events", p.OtherTimelines)
 		}
 		if p.Unsalted > 0 {
-			a.Say("NOTE: %s. For a receiver who must not learn that, use `parley case export --selected-only`", unsalted(p.Unsalted))
+			a.Say("NOTE: %s. For a receiver who must not learn that, use `parley case export`", unsalted(p.Unsalted))
 		}
 		if p.Shared > 0 {
 			a.Say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)

@@ -155,6 +155,9 @@ func proveWall(t *testing.T, dir string) {
 		!strings.HasPrefix(said, `HELD: information barrier "Deals"`) || !strings.Contains(said, `room "Lobby", from`) {
 		t.Errorf("%+v, %v\n%s", r, err, said)
 	}
+	if r.First <= 1 || !strings.Contains(r.WallReport, "that were open at the start") {
+		t.Errorf("the proof does not begin at the barrier, but at event %d", r.First)
+	}
 	reads := func() string { return run(0, "log", "dump", "--json", "--kind", "admin_read") }
 	auditlog.Lines(t, reads, `"filter":"/walls/`).AwaitExactly(1)
 	auditlog.Lines(t, reads, "for the examiner").Await(1)
@@ -194,7 +197,8 @@ func exportCase(t *testing.T, dir string) {
 	kept, file := keep(t, dir)
 	for _, format := range []string{"csv", "eml"} {
 		out := filepath.Join(t.TempDir(), "case")
-		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--format", format, "--since-checkpoint", file, "--out", out)
+		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--format", format,
+			"--selected-only=false", "--since-checkpoint", file, "--out", out)
 		r, err := proof.Verify(os.DirFS(out), []byte(kept), v)
 		if err != nil || len(r.Findings) > 0 || r.Case == nil || len(r.Case.Rooms) != 1 || len(r.Case.People) != 1 || r.Said.Messages == 0 {
 			t.Errorf("%s: %+v %v", format, r, err)
@@ -202,8 +206,8 @@ func exportCase(t *testing.T, dir string) {
 	}
 	exportGroup(t, dir)
 	only := filepath.Join(t.TempDir(), "only")
-	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
-	parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only", "--out", only)
+	parley(t, 2, "--dir", dir, "case", "export", "--since-checkpoint", file, "--out", only)
+	parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--out", only)
 	r, err := proof.Verify(os.DirFS(only), nil, v)
 	if err != nil || len(r.Findings) > 0 || !r.IsIndexed() || r.Selection.Vouched > 0 || r.Said.Messages == 0 {
 		t.Errorf("--selected-only: %+v %v", r, err)
@@ -214,7 +218,7 @@ func exportCase(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	other := filepath.Join(t.TempDir(), "other")
-	parley(t, 1, "--dir", dir, "case", "export", "--since-checkpoint", file, "--out", other)
+	parley(t, 1, "--dir", dir, "case", "export", "--selected-only=false", "--since-checkpoint", file, "--out", other)
 	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "lyncxml", "--since", file, "--out", other)
 	parley(t, 1, "--dir", dir, "log", "checkpoint", "--since", file)
 	if left, err := os.ReadDir(other); err == nil && len(left) > 0 {

@@ -109,10 +109,12 @@ func TestCommandsAskForTheNewestFormat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const defaults = "format=csv&option=files%3Dtrue&selected_only=true&version=7"
 	for _, c := range []struct{ command, out, want string }{
-		{"case export", "case", "format=csv&version=7"},
-		{"case export", "case.zip", "format=csv&version=7"},
-		{"wall prove deals", "wall.zip", "cover=true&version=3"},
+		{"case export", "case", defaults + "&without_policy_matches=true"},
+		{"case export --user ann", "case.zip",
+			strings.Replace(defaults, "&version", "&user=ann&version", 1) + "&with_rooms=true&without_policy_matches=true"},
+		{"wall prove deals", "wall.zip", "cover=true&short=true&version=3"},
 		{"supervision prove desk", "desk.zip", "cover=true"},
 		{"feed prove --feed archive", "feed", "texts=true"},
 	} {

@@ -152,7 +152,8 @@ func replaysArchives(s singleServer, fixture released.Fixture, old string) {
 			t.Errorf("the archive of %s has the files\n%v\nand its replay\n%v", feed, stored, again)
 		}
 		s.run("feed", "prove", "--feed", feed, "--files", archive, "--out", filepath.Join(out, "feed"))
-		s.run("case", "export", "--room", "Lobby", "--format", adapter, "--out", filepath.Join(out, "case"))
+		s.run("case", "export", "--room", "Lobby", "--format", adapter, "--selected-only=false",
+			"--out", filepath.Join(out, "case"))
 		proven(t, s.file("pool.vkey"), filepath.Join(out, "feed"))
 		proven(t, s.file("pool.vkey"), filepath.Join(out, "case"))
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +26,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 			"default: now, or when the barrier was removed")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "",
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
-	cmd.Flags().BoolVar(&allEvents, "all-events", false, "with --since: include all earlier events too, for a "+
+	cmd.Flags().BoolVar(&allEvents, "all-events", false, "include all events since the pool began, for a "+
 		"recipient who does not rely on the pool's index and signature")
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -36,9 +37,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 			return err
 		}
 		q := f.query()
-		if q.Has("since") && !allEvents {
-			q.Set("short", "true")
-		}
+		q.Set("short", strconv.FormatBool(!allEvents))
 		a.WarnOnce() // several requests can bring the same warning
 		w, err := ediscovery.WriteWall(cmd.Context(), a.Pool(), args[0], q, earlier, out)
 		if err != nil {
@@ -51,8 +50,8 @@ func (a *app) wallProveCmd() *cobra.Command {
 		} else {
 			_, err = fmt.Fprintf(a.Stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
 		}
-		if err == nil && q.Has("short") && !w.Short && !a.JSON && !a.Quiet {
-			a.Complain("note: ", "this proof has all events since the pool began, because its period starts there")
+		if err == nil && !allEvents && !w.Short && !a.JSON && !a.Quiet {
+			a.Complain("note: ", "this proof has all events since the pool began; to avoid that, give a later --since")
 		}
 		if err == nil && !w.Held {
 			return fmt.Errorf("wall prove: information barrier %q did not hold; the report lists the breaches", args[0])

@@ -60,23 +60,20 @@ func TestWithRoomsAfterAnImport(t *testing.T) {
 	run("data", "import", in("s.jsonl"), "--force")
 
 	for i, c := range []struct {
-		option, leftOut string
+		option          string
 		messages, files int
 	}{
-		{"--selected-only", "left out: 3 messages that these people received", 0, 0},
-		{"--with-conversations", "left out: 2 messages that these people received", 1, 0},
-		{"--with-rooms", "", 3, 1},
-		{"--with-rooms --format=rsmf", "", 3, 1},
+		{"--with-rooms=false", 0, 0},
+		{"--with-conversations", 1, 0},
+		{"", 3, 1},
+		{"--format=rsmf", 3, 1},
 	} {
 		out := in(fmt.Sprintf("case%d.zip", i))
 		args := append([]string{"case", "export", "--user", "alice", "--out", out}, strings.Fields(c.option)...)
 		if c.messages > 0 { // the period has nothing but imported messages
 			args = append(args, "--until", "2024-03-31")
 		}
-		_, warnings := run(args...)
-		if strings.Contains(warnings, "left out") != (c.leftOut != "") || !strings.Contains(warnings, c.leftOut) {
-			t.Errorf("%s warns %q, want %q", c.option, warnings, c.leftOut)
-		}
+		run(args...)
 		archive, err := zip.OpenReader(out)
 		if err != nil {
 			t.Fatal(err)

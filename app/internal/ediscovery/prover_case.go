@@ -82,6 +82,9 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err != nil {
 		return lacks, err
 	}
+	if chosen.Plan != nil {
+		c.LeaveOutMatches()
+	}
 	now := p.Views.State()
 	keys, err := p.rotations(ctx, now, size)
 	if err != nil {
@@ -154,13 +157,27 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (*compliance.C
 	if none != nil {
 		none = p.explainEmptyPeriod(ctx, none, verdict.Span{First: first, Last: last, Until: q.Until}, head)
 	}
+	asked := compliance.Asked{Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, Index: p.Index,
+		SelectedOnly: q.SelectedOnly, WithConversations: q.WithConversations, WithRooms: q.WithRooms,
+		Withhold: q.Withhold, WithoutMatches: q.WithoutMatches}
+	asked.WithoutAdministration = q.WithoutAdministration && len(q.Rooms)+len(q.People) > 0
+	asked.ByAuthor = len(q.People) > 0 && (q.WithoutAdministration || q.Hold != nil)
+	if q.Hold != nil {
+		if q.Hold.From > head {
+			return nil, chat.Refuse(chat.CodeNotFound, "the hold begins at event %d, which is yet to come", q.Hold.From)
+		}
+		asked.RoomRanges, asked.FromEvent = q.Hold.Rooms, q.Hold.From > first
+		first = max(first, q.Hold.From)
+		if none == nil && first > last {
+			none = chat.Refuse(chat.CodeNotFound, "the hold begins at event %d, after the end of the period", first)
+		}
+	}
 	first = min(first, head)
 	if last == head { // the period may not be over
 		last = 0
 	}
-	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Last: last, Since: q.Since, Until: q.Until,
-		Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly, WithConversations: q.WithConversations,
-		WithRooms: q.WithRooms, Withhold: q.Withhold, WithoutMatches: q.WithoutMatches, Index: p.Index}, head, p.Base)
+	asked.First, asked.Last = first, last
+	c, err := compliance.Find(ctx, p.Log, asked, head, p.Base)
 	if err != nil {
 		return nil, err
 	}
@@ -168,17 +185,12 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (*compliance.C
 	case none == nil, c.Later().Messages > 0: // messages of the period can have been imported after it
 	case len(c.People) > 0 && !q.WithRooms:
 		return nil, chat.Refuse(chat.CodeNotFound,
-			"%v; to look for imported messages that these people received, add --with-rooms", none)
+			"%v; to look for imported messages that these people received, give --with-rooms", none)
 	default:
 		return nil, none
 	}
 	q.SetLimits(c.Limits())
-	messages := p.messagesOf(c, q)
-	messages.tellLeftOut(ctx, q)
-	if q.HasMatches != nil {
-		*q.HasMatches, err = messages.hasMatches(ctx)
-	}
-	return c, err
+	return c, nil
 }
 
 // explainEmptyPeriod adds to the refusal of a period without events that they may be lost, if that is so.
@@ -207,6 +219,7 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 		return n, err
 	}
 	n.Hits, n.Unsearched = chosen.Hits, unsearchedOf(now, chosen.Plan)
+	n.Marked, n.Quotations = listWithheld(now, &q, &chosen)
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
 	elsewhere := map[event.FileID]bool{}
 	err = messages.each(ctx, messages.head, func(e *event.Envelope) error {
@@ -275,7 +288,7 @@ func (p *Prover) share(ctx context.Context, f *event.FileUploaded, size event.Of
 	}
 	from, err := p.Files.Content(ctx, f)
 	if errors.Is(err, fs.ErrNotExist) { // a case without it could not be proven
-		return 0, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing, or was removed during the export: try again, or export the case without the option files=true", f.File)
+		return 0, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing, or was removed during the export: try again, or export with the option files=false", f.File)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("read the content of file %s: %w", f.File, err)

@@ -21,15 +21,20 @@ import (
 func (p *Prover) cull(
 	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
 ) (chosen choose.Result, err error) {
-	if q.Culls() {
-		chosen, err = p.plan(ctx, messages, q, last)
-		if err != nil {
-			return chosen, err
-		}
-	}
 	warnOfNeedlessWithholding(messages, q)
-	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
-	return chosen, p.warnOfPrivileged(log, q, chosen.Plan)
+	if !q.Culls() && len(q.Marked) == 0 {
+		return chosen, nil
+	}
+	chosen, err = p.plan(ctx, messages, q, last)
+	if err != nil {
+		return chosen, err
+	}
+	warnOfMarks(p.Views.State(), q, &chosen)
+	if chosen.Plan == nil {
+		log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
+		chosen.Plan, err = planForMarkedFiles(log, q)
+	}
+	return chosen, err
 }
 
 // warnOfNeedlessWithholding counts the withheld rooms that the export would not have anyway.
@@ -38,53 +43,6 @@ func warnOfNeedlessWithholding(messages *caseMessages, q *adminapi.CaseQuery) {
 		q.Tell(fmt.Sprintf("withheld rooms that are not among the chosen rooms: %d. The export still names their "+
 			"GUIDs as withheld; to avoid that, do not withhold them", len(outside)))
 	}
-}
-
-// warnOfPrivileged names the produced messages that a legal hold marks to withhold, and those that quote such a
-// message, even one outside the export. plan may be nil.
-func (p *Prover) warnOfPrivileged(log *cullingLog, q *adminapi.CaseQuery, plan *culling.Plan) error {
-	marked := markedButNotWithheld(q)
-	if len(marked) == 0 {
-		return nil
-	}
-	quoting, err := choose.Quotations(log, marked, q.AsRead)
-	if err != nil {
-		return err
-	}
-	warn := func(what string, messages []choose.Ref) error {
-		inScope := log.messages.scopeTest()
-		messages = slices.DeleteFunc(messages, func(message choose.Ref) bool {
-			return !log.messages.isChosen(message.Room) || slices.Contains(log.messages.Withheld, message.Room)
-		})
-		produced, err := choose.Produced(log, messages, func(e *event.Envelope) bool {
-			inRange := e.Offset >= log.messages.Asked().First && e.Offset <= log.last
-			return inRange && inScope(e) && plan.Fate(e.Offset) == culling.IsProduced
-		})
-		if len(produced) > 0 {
-			q.Tell(fmt.Sprintf("this export produces %s: %s. To leave them out, export from that hold (--hold), "+
-				"or give --withhold-message", what, nameMessages(p.Views.State(), produced)))
-		}
-		return err
-	}
-	if err := warn("messages that a legal hold marks to withhold", marked); err != nil {
-		return err
-	}
-	return warn("messages with words or a file of a message that a legal hold withholds", quoting)
-}
-
-// markedButNotWithheld returns the messages that legal holds mark to withhold, except those that the export
-// withholds anyway, with their quotations.
-func markedButNotWithheld(q *adminapi.CaseQuery) (marked []choose.Ref) {
-	withheld := map[choose.Ref]bool{}
-	for _, message := range q.WithholdMessages {
-		withheld[choose.Ref{Room: event.RoomID(message.Room), ID: message.ID}] = true
-	}
-	for _, message := range q.Privileged {
-		if ref := (choose.Ref{Room: message.Room, ID: message.MessageID}); !withheld[ref] {
-			marked = append(marked, ref)
-		}
-	}
-	return marked
 }
 
 // plan is cull for an export with terms or withheld messages.
@@ -140,6 +98,9 @@ func (p *Prover) plan(
 func (p *Prover) addNamedMessages(
 	ctx context.Context, request *choose.Request, q *adminapi.CaseQuery, head event.Offset,
 ) (required map[choose.Ref]bool, err error) {
+	for _, mark := range q.Marked { // they come first, because the last reason counts
+		request.Withhold = append(request.Withhold, choose.Withholding{Ref: refOf(mark), Reason: adminapi.NeutralReason})
+	}
 	all := slices.Concat(q.ProduceMessages, q.WithholdMessages)
 	if len(all) == 0 {
 		return nil, nil
@@ -181,10 +142,6 @@ func cullingWarnings(state *chat.State, q *adminapi.CaseQuery, chosen *choose.Re
 	case len(q.Terms.Unused()) > 0:
 		warnings = append(warnings, "no hit has these terms, because they are misspelled or the rest of the filter "+
 			"rules out their messages: "+firstOf(q.Terms.Unused()))
-	}
-	if len(chosen.Outside) > 0 {
-		warnings = append(warnings, "these marked messages are outside the people, rooms or period of the export: "+
-			nameMessages(state, chosen.Outside))
 	}
 	if len(chosen.Quoting) > 0 {
 		warnings = append(warnings, "these messages are withheld too, because they have words or a file of a "+

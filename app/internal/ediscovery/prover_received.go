@@ -38,7 +38,7 @@ func (m *caseMessages) candidates(conditions ...auditindex.Any) auditindex.Candi
 	if m.period.Until != 0 {
 		imports := append(slices.Clip(conditions),
 			auditindex.Kinds(event.KindMessageImported), auditindex.Dated(m.period.Since, m.period.Until))
-		found.Add(m.finder.Index.Find(m.last+1, m.head, imports))
+		found.Add(m.finder.Index.Find(max(m.last+1, m.Asked().First), m.head, imports))
 	}
 	return found
 }
@@ -84,34 +84,10 @@ func (m *caseMessages) selects(e *event.Envelope, byOthers recipients.Received) 
 		return len(m.People) == 0 || slices.Contains(m.People, who) && m.During.Allows(who, at)
 	}
 	message, isMessage := event.MessageOf(e)
-	theirs := byOthers.Has(e.Room, e.Offset) || chosen(e.By, e.At) || isMessage && chosen(message.By, message.At)
-	return theirs && m.isChosen(e.Room) && m.period.Has(e, slices.Contains(m.People, e.By))
-}
-
-// leftOut counts the messages that the case would also have with rooms.
-func (m *caseMessages) leftOut(ctx context.Context) (messages int, err error) {
-	has := m.ByOthers()
-	could, err := m.ByOthersWithRooms(ctx, m.log)
-	if err != nil {
-		return 0, err
-	}
-	for _, room := range m.Withheld {
-		delete(could, room)
-	}
-	err = m.within(could).Skim(ctx, m.log, func(e *event.Envelope) error {
-		if _, isMessage := event.MessageOf(e); isMessage && m.selects(e, could) && !m.selects(e, has) {
-			messages++
-		}
-		return nil
-	})
-	return messages, err
-}
-
-// tellLeftOut tells the API how many received messages a case leaves out. The case does not fail with this count.
-func (m *caseMessages) tellLeftOut(ctx context.Context, q *adminapi.CaseQuery) {
-	if q.LeftOut == nil || q.WithRooms || len(m.People) == 0 {
-		return
-	}
-	messages, err := m.leftOut(ctx)
-	*q.LeftOut = adminapi.ReceivedLeftOut{Count: messages, Incomplete: err != nil}
+	asked := m.Asked()
+	actorCounts := !asked.ByAuthor || e.Kind() != event.KindMessageImported
+	theirs := byOthers.Has(e.Room, e.Offset) || actorCounts && chosen(e.By, e.At) ||
+		isMessage && chosen(message.By, message.At)
+	return theirs && m.isChosen(e.Room) && !asked.RoomRanges.Excludes(e) &&
+		m.period.Has(e, actorCounts && slices.Contains(m.People, e.By))
 }

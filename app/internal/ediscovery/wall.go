@@ -21,22 +21,25 @@ import (
 
 // ProveWall passes the files of the proof of a wall to write. Before the first it calls begin, once the question is known to have an
 // answer. name is the name or the id of a wall, which may have been removed. earlier is the size of an earlier checkpoint, or 0.
-// short asks for the proof that lacks the activity before the period.
+// short asks for the proof that lacks the activity before the period, which by default begins when the wall was set.
 func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, short bool,
 	begin func() error, write func(name string, piece []byte) error) error {
 	if err := p.Views.Settle(ctx); err != nil {
 		return err
 	}
-	id, err := p.wall(ctx, name, period)
+	id, set, err := p.wall(ctx, name, period)
 	if err != nil {
 		return err
+	}
+	if short && period.Since == 0 {
+		period.Since = set
 	}
 	if err := begin(); err != nil { // its event takes the log up to now
 		return err
 	}
 	src := &proof.WallSource{Source: p, Stored: disclosure.Labelled(p), Earlier: earlier}
 	if short {
-		if src.Past, err = p.past(ctx, id, period); err != nil {
+		if src.Past, err = p.past(ctx, id, period.Since); err != nil {
 			return err
 		}
 	}
@@ -61,13 +64,10 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 	return proof.WriteWall(ctx, src, id, period, write)
 }
 
-// past commits the verifiable index, and returns what a short proof needs of the time before a period. It returns nil
-// if there is no such time.
-func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period) (proof.WallPast, error) {
-	if period.Since == 0 {
-		return nil, nil
-	}
-	first, err := p.Log.At(period.Since - 1)
+// past commits the verifiable index, and returns what a short proof needs of the events before a time. It returns nil
+// if there are none.
+func (p *Prover) past(ctx context.Context, id event.WallID, since event.Time) (proof.WallPast, error) {
+	first, err := p.Log.At(since - 1)
 	if err != nil || first <= 1 {
 		return nil, err
 	}
@@ -80,8 +80,9 @@ func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period)
 	}, nil
 }
 
-// wall finds the wall with a name or an id that was in force in a period. If the period has no start, it is the newest one.
-func (p *Prover) wall(ctx context.Context, name string, period event.Period) (event.WallID, error) {
+// wall finds the wall with a name or an id that was in force in a period, and when it was set. If the period has no
+// start, it is the newest one.
+func (p *Prover) wall(ctx context.Context, name string, period event.Period) (event.WallID, event.Time, error) {
 	type life struct {
 		id       event.WallID
 		from, to event.Time // to is 0 while it stands
@@ -103,10 +104,10 @@ func (p *Prover) wall(ctx context.Context, name string, period event.Period) (ev
 		return nil
 	})
 	if err != nil {
-		return "", err
+		return "", 0, err
 	}
 	if len(all) == 0 {
-		return "", chat.Refuse(chat.CodeNotFound, "there is no information barrier %q, and there was none", name)
+		return "", 0, chat.Refuse(chat.CodeNotFound, "there is no information barrier %q, and there was none", name)
 	}
 	stood := func(w *life) string {
 		if w.to == 0 {
@@ -114,23 +115,23 @@ func (p *Prover) wall(ctx context.Context, name string, period event.Period) (ev
 		}
 		return fmt.Sprintf("was set at %s, and removed at %s", w.from, w.to)
 	}
-	var newest event.WallID
+	var newest *life
 	var told []string
 	for _, w := range all {
 		if (period.Until == 0 || w.from <= period.Until) && (w.to == 0 || w.to >= period.Since) {
-			newest, told = w.id, append(told, string(w.id)+" "+stood(w))
+			newest, told = w, append(told, string(w.id)+" "+stood(w))
 		}
 	}
 	switch {
 	case len(told) == 0:
-		return "", chat.Refuse(chat.CodeNotFound, "information barrier %q was not in force in this period: it %s", name,
-			stood(all[len(all)-1]))
+		return "", 0, chat.Refuse(chat.CodeNotFound, "information barrier %q was not in force in this period: it %s",
+			name, stood(all[len(all)-1]))
 	case len(told) > 1 && period.Since != 0: // the proof of one would pass for that of the whole period
-		return "", chat.Refuse(chat.CodeConflict,
+		return "", 0, chat.Refuse(chat.CodeConflict,
 			"%d information barriers were called %q in this period; prove each by its GUID: %s", len(told), name,
 			strings.Join(told, "; "))
 	}
-	return newest, nil
+	return newest.id, newest.from, nil
 }
 
 // WallProof describes the proof of a wall, in the form that `wall prove` prints.

@@ -181,6 +181,21 @@ type Selection struct {
 
 	WithoutMatches bool     // no events that can reveal a content policy or its matches
 	OmittedKinds   []string // further kinds that a case leaves out
+
+	ByAuthor   bool                                // People does not select an imported message by its importer
+	RoomRanges map[event.RoomID]event.OffsetRanges // of those of Rooms that are selected only in part
+}
+
+// IsOutOfRange reports whether an event is in a room, or searches one, outside the ranges in which it is selected.
+func (x *Selection) IsOutOfRange(e *event.Head) bool {
+	isOutside := func(room event.RoomID) bool {
+		ranges, isBounded := x.RoomRanges[room]
+		return isBounded && !ranges.Has(e.Offset)
+	}
+	if search, ok := e.Event.(*event.MessageSearched); ok {
+		return slices.ContainsFunc(search.Rooms, isOutside)
+	}
+	return isOutside(e.Room)
 }
 
 // Written reports whether an event puts something before the readers of a room: a message, a file, a reaction, a pin
@@ -299,7 +314,11 @@ func (x *Selection) has(s *Scene, e *event.Head) bool {
 	if x.WithoutMatches && canRevealMatches(e.Event) || slices.Contains(x.OmittedKinds, e.Kind().String()) {
 		return false
 	}
-	if x.Period != nil && !x.Period.Has(&e.Envelope, slices.Contains(x.People, e.By)) {
+	actorCounts := !x.ByAuthor || e.Kind() != event.KindMessageImported
+	if x.Period != nil && !x.Period.Has(&e.Envelope, actorCounts && slices.Contains(x.People, e.By)) {
+		return false
+	}
+	if x.IsOutOfRange(e) {
 		return false
 	}
 	kind := x.kind(e.Kind())
@@ -308,7 +327,8 @@ func (x *Selection) has(s *Scene, e *event.Head) bool {
 		return kind && x.anywhere() && len(x.People) == 0 || (kind || x.kind(event.KindParted)) && len(x.cutOff(s, e)) > 0
 	}
 	m, isMessage := event.MessageOf(&e.Envelope)
-	if !x.person(e.By, e.At) && (!isMessage || !x.person(m.By, m.At)) && !x.received(e) {
+	byActor := actorCounts && x.person(e.By, e.At)
+	if !byActor && (!isMessage || !x.person(m.By, m.At)) && !x.received(e) {
 		return false
 	}
 	switch v := e.Event.(type) {

@@ -22,6 +22,10 @@ type CaseQuery struct {
 	Withhold []string // rooms that are left out and counted
 	// WithoutMatches leaves out what can reveal a content policy or its matches.
 	WithoutMatches bool
+	// WithoutAdministration leaves out what People did as administrators, and the records of information barriers.
+	WithoutAdministration bool
+	// Hold, unless nil, says that the export is of what a legal hold covers.
+	Hold *HoldBounds
 
 	// Filter has terms as in the compliance search. The export produces the hits, their threads, and Around messages on
 	// either side, and only lists the other messages. Empty: it produces all.
@@ -29,23 +33,41 @@ type CaseQuery struct {
 	Around           int
 	ProduceMessages  []CaseMessage // are produced even if they are no hits
 	WithholdMessages []CaseMessage // are withheld with all versions, files and quotations, even if they are hits
+	// Marked has the messages that active legal holds mark to withhold, sorted by room. The export withholds them and
+	// their quotations with a reason that names no hold, unless WithholdMessages gives another.
+	Marked []CaseMark
 
 	// The server sets these.
 	Notes  []string          // for the caller: who is left out
 	Limits *event.Disclosure // see SetLimits
-	// LeftOut, unless nil, gets the count of a Prover before it begins.
-	LeftOut *ReceivedLeftOut
-	// HasMatches, unless nil, learns in the same way whether the people and the period have records of supervision.
-	HasMatches *bool
-	Terms      CaseTerms // the compiled Filter
-	// Privileged has the messages that an active legal hold marks as withheld, sorted by room. A Prover warns of those
-	// that it produces.
-	Privileged []event.Hit
-	// AsRead returns a stored text as its readers saw it. WithholdMessages and Privileged need it.
+	Terms  CaseTerms         // the compiled Filter
+	// AsRead returns a stored text as its readers saw it. WithholdMessages and Marked need it.
 	AsRead func(text string, by event.Principal, offset event.Offset, at event.Time) string
 	// Warn, unless nil, gets what a Prover finds after it has begun, but before the first piece. See Tell.
 	Warn func(warning string)
 }
+
+// HoldBounds says which events a legal hold covers, where its rooms, people and period cannot say that.
+type HoldBounds struct {
+	From  event.Offset                        // the first event; 0: there is no limit
+	Rooms map[event.RoomID]event.OffsetRanges // that have left its categories: when they were in one
+}
+
+// Covers reports whether an event of a room is within the bounds. b may be nil.
+func (b *HoldBounds) Covers(room event.RoomID, offset event.Offset) bool {
+	return b == nil || offset >= b.From && (b.Rooms[room] == nil || b.Rooms[room].Has(offset))
+}
+
+// CaseMark names a message that an eDiscovery export withholds.
+type CaseMark struct {
+	Hold      string       `json:"hold,omitempty" doc:"the legal hold that marks it"`
+	Room      event.RoomID `json:"room_id"`
+	RoomName  string       `json:"room_name"`
+	MessageID uint64       `json:"message_id"`
+}
+
+// NeutralReason is the reason of a withheld message whose mark must not show.
+const NeutralReason = "Marked to be withheld"
 
 // Tell passes a warning on to the API.
 func (q *CaseQuery) Tell(warning string) {
@@ -121,6 +143,8 @@ type CaseCount struct {
 	WithheldMessages int `json:"withheld_messages,omitempty" doc:"single messages, with versions and quotations"`
 
 	Unsearched []UnsearchedFile `json:"unsearched,omitempty" doc:"with filter: the rows of unsearched.csv"`
+	Marked     []CaseMark       `json:"marked,omitempty" doc:"the first 1000 that are withheld for a legal hold's mark"`
+	Quotations []CaseMark       `json:"quotations,omitempty" doc:"the first 1000 that are withheld for repeating another"`
 }
 
 // ImportedLater counts messages of a case that were posted in its time, and imported after it.

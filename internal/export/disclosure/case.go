@@ -163,7 +163,8 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		about: proof.Case{Rooms: c.Rooms, People: c.People, During: c.During,
 			Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
-	w.about.WithoutMatches = asked.WithoutMatches
+	w.about.WithoutMatches, w.about.Narrowing = asked.WithoutMatches, narrowingOf(&asked)
+	w.withoutQueries = asked.WithoutAdministration
 	if c.WithPage {
 		w.about.Page = proof.PageFormat
 	}

@@ -72,6 +72,8 @@ type teller struct {
 	seal func(outside, named []event.Offset) ([]event.Offset, error)
 	// omission is that of the case, or nil.
 	omission *omission.Omission
+	// withoutQueries says that a removal comes without the query that found its messages.
+	withoutQueries bool
 
 	cut       event.Offset          // the first event of the present one
 	begun     map[talk]bool         // conversations in it
@@ -103,6 +105,9 @@ func (t *teller) parts(adapter string, e *event.Envelope) (s stored, withBody bo
 		if err := t.text(e.Offset, s.label); err != nil {
 			return s, false, err
 		}
+	}
+	if t.withoutQueries && omission.HasOnlyQuery(e) {
+		return s, false, nil
 	}
 	if e.Erased || !event.HasBody(e.Event, e.Salted) || !contents.Shows(adapter, t.isCase, e) {
 		return s, false, nil

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sort"
 
+	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/internal/views/eventindex"
 	"parley/log/event"
@@ -31,6 +32,7 @@ type indexProof struct {
 	*proof.Case
 	first, last, marker event.Offset
 	withheld            []event.RoomID
+	roomRanges          compliance.RoomRanges
 
 	selected  []event.Offset // ascending
 	disclosed []event.Offset // these and the other events of nodes, ascending
@@ -43,7 +45,7 @@ func (w *writing) writeIndex(ctx context.Context, tree io.Writer, selected, mess
 	salted event.Offset,
 ) error {
 	x := &indexProof{Case: &w.about, first: w.Asked().First, last: w.Last, marker: w.Index.Marker,
-		withheld: w.Withheld, selected: selected}
+		withheld: w.Withheld, roomRanges: w.Asked().RoomRanges, selected: selected}
 	prover := w.Index.Prover()
 	others, err := x.otherNodeEvents(ctx, prover)
 	if err != nil {
@@ -111,20 +113,25 @@ func (x *indexProof) roomsAndPeople() (requests []eventindex.Request) {
 	open := func(room event.RoomID, of lists, secret bool) {
 		rooms[room] = eventindex.Request{Subject: eventindex.Room(room), Lists: of, Secret: secret}
 	}
-	whole := x.query("", x.inPeriod)
+	whole := func(room event.RoomID) eventindex.Query {
+		ranges, isBounded := x.roomRanges[room]
+		return x.query("", func(b eventindex.Bounds) bool {
+			return x.inPeriod(b) && (!isBounded || overlaps(ranges, b))
+		})
+	}
 	for _, received := range x.Received {
 		open(received.Room, lists{eventindex.RoomContent: x.query("", func(b eventindex.Bounds) bool {
 			return overlaps(received.Ranges, b) && x.inPeriod(b)
 		})}, false)
 	}
 	for _, room := range x.Conversations {
-		open(room, lists{eventindex.RoomContent: whole}, false)
+		open(room, lists{eventindex.RoomContent: whole(room)}, false)
 	}
 	for _, room := range x.Rooms {
 		if len(x.People) > 0 {
 			open(room, rooms[room].Lists, true)
 		} else {
-			open(room, lists{eventindex.RoomContent: whole, eventindex.RoomOther: whole}, false)
+			open(room, lists{eventindex.RoomContent: whole(room), eventindex.RoomOther: whole(room)}, false)
 		}
 	}
 	for _, room := range x.withheld {
@@ -147,11 +154,17 @@ func (x *indexProof) listsOf(address event.Principal) lists {
 			return t.Address == address && meets(from, to, t.From, t.To)
 		})
 	}
-	of := lists{
-		eventindex.Acts: x.query("", func(b eventindex.Bounds) bool {
+	acts := eventindex.Query{
+		Wanted: func(b eventindex.Bounds) bool {
 			importedThen := x.ByPosting && x.inRange(b) && meets(b.Earliest, b.Latest, x.Since, x.Until)
 			return (importedThen || x.inPeriod(b)) && had(b.Earliest, b.Latest)
-		}),
+		},
+		Open: func(e *event.Envelope, _ event.Time) (eventindex.Opening, error) {
+			return x.open(e, x.ByAuthor && e.Kind() == event.KindMessageImported)
+		},
+	}
+	of := lists{
+		eventindex.Acts: acts,
 		eventindex.Authored: x.query("", func(b eventindex.Bounds) bool {
 			return x.inPeriod(b) && had(b.PostedFrom, b.PostedTo)
 		}),
@@ -207,9 +220,9 @@ func (x *indexProof) query(member event.Principal, wanted func(eventindex.Bounds
 	return eventindex.Query{Wanted: wanted, Open: open}
 }
 
-// open discloses a wanted item, or the least that shows why the case does not select it. ofOtherOwner says that it is
-// in a conversation of somebody else who had the address.
-func (x *indexProof) open(e *event.Envelope, ofOtherOwner bool) (eventindex.Opening, error) {
+// open discloses a wanted item, or the least that shows why the case does not select it. isOthers says that it is
+// in a conversation of somebody else who had the address, or that the address only imported it.
+func (x *indexProof) open(e *event.Envelope, isOthers bool) (eventindex.Opening, error) {
 	if i, isDisclosed := slices.BinarySearch(x.disclosed, e.Offset); isDisclosed {
 		x.opened[i] = true
 		return eventindex.OpenEvent, nil
@@ -217,7 +230,9 @@ func (x *indexProof) open(e *event.Envelope, ofOtherOwner bool) (eventindex.Open
 	switch room := eventindex.RoomOf(e); {
 	case slices.Contains(x.withheld, room), len(x.Rooms) > 0 && !slices.Contains(x.Rooms, room):
 		return eventindex.OpenTag, nil
-	case eventindex.IsContent(e.Kind()) && !ofOtherOwner:
+	case x.roomRanges.Excludes(e):
+		return eventindex.OpenPlace, nil
+	case eventindex.IsContent(e.Kind()) && !isOthers:
 		return 0, fmt.Errorf("event %d: %w", e.Offset, ErrGrown)
 	}
 	return eventindex.OpenKind, nil

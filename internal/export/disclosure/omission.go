@@ -1,7 +1,11 @@
 package disclosure
 
 import (
+	"maps"
+	"slices"
+
 	"parley/compliance"
+	"parley/compliance/proof"
 	"parley/internal/export/omission"
 )
 
@@ -14,4 +18,14 @@ func omissionOf(c *compliance.Case) *omission.Omission {
 		WithholdsMessages: c.Plan != nil,
 		FollowsPeople:     len(c.People) > 0 && len(c.Rooms) == 0,
 	})
+}
+
+// narrowingOf returns the fields of proof.json that narrow the rooms, people and period of a case.
+func narrowingOf(asked *compliance.Asked) proof.Narrowing {
+	n := proof.Narrowing{FromEvent: asked.FromEvent, ByAuthor: asked.ByAuthor,
+		WithoutAdministration: asked.WithoutAdministration}
+	for _, room := range slices.Sorted(maps.Keys(asked.RoomRanges)) {
+		n.RoomRanges = append(n.RoomRanges, proof.ReceivedRoom{Room: room, Ranges: asked.RoomRanges[room]})
+	}
+	return n
 }

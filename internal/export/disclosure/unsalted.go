@@ -131,7 +131,7 @@ func (c *Case) checkUnsalted(ctx context.Context, log Log) error {
 	}
 	nextStep := "Choose a later --since"
 	if !asked.SelectedOnly {
-		nextStep += ", or export with --selected-only, which can hide old messages but not old files or topics"
+		nextStep += ", or leave out --selected-only=false, which hides old messages but not old files or topics"
 	}
 	return chat.Refuse(chat.CodeInvalid, "cannot list or withhold what was stored before format 0.3: its hashes have "+
 		"no salt, so the receiver could test a guess of a text or a file. The events in the audit log are: %s. %s",

@@ -92,3 +92,10 @@ func (o *Omission) Result() (kinds []string, sealedPurges []event.Offset) {
 	}
 	return kinds, slices.Sorted(maps.Keys(o.sealed))
 }
+
+// HasOnlyQuery reports whether an event is a removal whose body only says how its messages were found. That can name
+// people who wrote none of them.
+func HasOnlyQuery(e *event.Envelope) bool {
+	removal, ok := e.Event.(*event.MessagesRemoved)
+	return ok && e.Salted && !removal.Replaced
+}

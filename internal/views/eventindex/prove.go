@@ -25,6 +25,7 @@ const (
 	OpenEvent // all, for a reader who gets the event
 	OpenTag   // whether it is in a room whose secret the reader gets
 	OpenKind  // the tag and the kind, and in DirectContent the start of the conversation
+	OpenPlace // the tag, the offset and the times
 )
 
 // Query says what a proof shows of a list.
@@ -254,6 +255,9 @@ func (l *listReader) writeItem(w proofWriter, number uint64, leaf *node, q Query
 		w.put(byte(opening), offset, it.salt[:], it.tag[:], it.kindSalt[:], it.eventSalt[:], startBytes)
 	case OpenTag:
 		w.put(byte(opening), bounds[:], it.tag[:], it.kindHash[:])
+	case OpenPlace:
+		opened := leaf.bounds.encode()
+		w.put(byte(opening), leaf.salt[:], opened[:], it.tag[:], it.kindHash[:])
 	case OpenKind:
 		kind := binary.BigEndian.AppendUint16(nil, uint16(it.kind))
 		w.put(byte(opening), bounds[:], it.tag[:], it.kindSalt[:], it.eventHash[:], it.appendStart(kind, l.list))

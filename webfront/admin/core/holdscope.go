@@ -1,13 +1,14 @@
 package core
 
 import (
-	"fmt"
+	"context"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -32,7 +33,7 @@ func (a *Server) SearchingHold(search Handler) Handler {
 		if err != nil {
 			return err
 		}
-		query, err := a.QueryOfHold(w, r, s, &hold, ScopeNames{PostedBy.Name, "start_date", "end_date"})
+		query, bounds, err := QueryOfHold(r, s, &hold, ScopeNames{PostedBy.Name, "start_date", "end_date"})
 		if err != nil {
 			return err
 		}
@@ -45,8 +46,16 @@ func (a *Server) SearchingHold(search Handler) Handler {
 				return errHoldWithoutRooms(&hold)
 			}
 		}
-		return search(w, WithQuery(r, query))
+		return search(w, WithQuery(r.WithContext(context.WithValue(r.Context(), holdBoundsKey{}, bounds)), query))
 	}
+}
+
+type holdBoundsKey struct{}
+
+// HoldBoundsOf returns the bounds that the handler of SearchingHold must obey, or nil.
+func HoldBoundsOf(r *http.Request) *adminapi.HoldBounds {
+	bounds, _ := r.Context().Value(holdBoundsKey{}).(*adminapi.HoldBounds)
+	return bounds
 }
 
 // FindHold returns the hold that a name means, even if it is released.
@@ -69,19 +78,19 @@ func ActiveHold(s *chat.State, name string) (holds.Hold, error) {
 }
 
 // QueryOfHold returns the query of a request with the people, rooms and period of an active hold. So the handlers and
-// the audit log need not know holds. It warns if these parameters cannot say exactly what the hold covers.
-func (a *Server) QueryOfHold(w http.ResponseWriter, r *http.Request, s *chat.State, hold *holds.Hold, names ScopeNames,
-) (url.Values, error) {
+// the audit log need not know holds. The bounds have what these parameters cannot say.
+func QueryOfHold(r *http.Request, s *chat.State, hold *holds.Hold, names ScopeNames,
+) (url.Values, *adminapi.HoldBounds, error) {
 	v := QueryOf(r)
 	for _, name := range []string{names.People, "room", "category", WithConversations.Name, WithRooms.Name} {
 		if v.Has(name) {
-			return nil, chat.Refuse(chat.CodeInvalid, "hold and %s cannot be used together, because the hold "+
+			return nil, nil, chat.Refuse(chat.CodeInvalid, "hold and %s cannot be used together, because the hold "+
 				"selects the people and rooms; to select only its custodians, name the user hold:%s", name, hold.Name)
 		}
 	}
 	period := v.Period(names.Since, names.Until)
 	if v.Err != nil {
-		return nil, v.Err
+		return nil, nil, v.Err
 	}
 	query, info := v.Values, &hold.Info
 	if len(info.Authors) > 0 {
@@ -91,35 +100,41 @@ func (a *Server) QueryOfHold(w http.ResponseWriter, r *http.Request, s *chat.Sta
 	if info.WithConversations && !info.WithRooms {
 		query.Set(WithConversations.Name, "true")
 	}
-	if err := addRoomsOfHold(w, query, s, hold); err != nil {
-		return nil, err
+	bounds := &adminapi.HoldBounds{From: info.FromOffset, Rooms: map[event.RoomID]event.OffsetRanges{}}
+	if err := addRoomsOfHold(query, bounds, s, hold); err != nil {
+		return nil, nil, err
 	}
-	begin, err := a.beginningOfHold(w, s, info)
-	if begin > period.Since {
-		query.Set(names.Since, begin.String())
+	if info.From > period.Since {
+		query.Set(names.Since, info.From.String())
 	}
 	if info.To != 0 && (period.Until == 0 || info.To < period.Until) {
 		query.Set(names.Until, info.To.String())
 	}
-	return query, err
+	return query, bounds, nil
 }
 
 // addRoomsOfHold adds the rooms that a hold names, and those that are or were in its categories.
-func addRoomsOfHold(w http.ResponseWriter, query url.Values, s *chat.State, hold *holds.Hold) error {
+func addRoomsOfHold(query url.Values, bounds *adminapi.HoldBounds, s *chat.State, hold *holds.Hold) error {
 	if len(hold.Info.Rooms)+len(hold.Info.Categories) == 0 {
 		return nil
 	}
-	rooms, moved := map[event.RoomID]bool{}, 0
+	rooms := map[event.RoomID]bool{}
 	for _, id := range hold.Info.Rooms {
 		rooms[id] = true
 	}
 	for room := range s.Rooms() {
-		keeps := s.Holds().Keeps(room.ID, room.Info.Category)
-		if at := slices.IndexFunc(keeps, func(k event.Keep) bool { return k.Hold == hold.Name }); at >= 0 {
-			rooms[room.ID] = true
-			if keeps[at].Last != 0 {
-				moved++
+		var ranges []event.OffsetRange
+		for _, keep := range s.Holds().Keeps(room.ID, room.Info.Category) {
+			if keep.Hold != hold.Name {
+				continue
 			}
+			rooms[room.ID] = true
+			if keep.Last != 0 {
+				ranges = append(ranges, event.OffsetRange{First: max(keep.First, 1), Last: keep.Last})
+			}
+		}
+		if len(ranges) > 0 {
+			bounds.Rooms[room.ID] = event.MergeRanges(ranges)
 		}
 	}
 	if len(rooms) == 0 {
@@ -132,29 +147,11 @@ func addRoomsOfHold(w http.ResponseWriter, query url.Values, s *chat.State, hold
 	for _, id := range slices.Sorted(maps.Keys(rooms)) {
 		query.Add("room", string(id))
 	}
-	if moved > 0 {
-		AddWarning(w, fmt.Sprintf("rooms that have left the categories of the hold: %d. "+
-			"Their later messages are included too, although the hold does not keep them", moved))
-	}
 	return nil
 }
 
 func errHoldWithoutRooms(hold *holds.Hold) error {
 	return chat.Refuse(chat.CodeNotFound, "legal hold %q covers no room that exists", hold.Name)
-}
-
-// beginningOfHold returns the earliest time of posting that a hold covers, or 0.
-func (a *Server) beginningOfHold(w http.ResponseWriter, s *chat.State, info *event.HoldInfo) (event.Time, error) {
-	if info.FromOffset <= 1 {
-		return info.From, nil
-	}
-	run, err := a.Log.Read(min(info.FromOffset, s.Offset()), 1)
-	if err != nil || len(run) == 0 || run[0].At <= info.From {
-		return info.From, err
-	}
-	AddWarning(w, fmt.Sprintf("the hold begins at event %d, so this begins at %s. Messages that were posted "+
-		"before that time and imported after it are left out", info.FromOffset, run[0].At))
-	return run[0].At, nil
 }
 
 // WithQuery returns a copy of a request with another query.

@@ -62,7 +62,7 @@ func (d *Desk) Matching(ctx context.Context, q Question, byOthers recipients.Rec
 			asked = &anybody
 		}
 		message := history.Message{Text: strings.Join(text.Texts, "\n")}
-		message.By, message.At = text.Author, text.Written
+		message.By, message.At, message.Offset = text.Author, text.Written, text.Offset
 		isMeant := asked.means(text.Room, &message) || asked.covers(text.Room, &message) && text.FoundBy(a.InFiles)
 		if isMeant && (a.After == 0 || a.order(passed, text.candidate()) < 0) {
 			hits = append(hits, text.SearchHit)

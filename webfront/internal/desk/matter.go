@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -56,8 +57,11 @@ func (d *Desk) Matter(ctx context.Context, hold *holds.Hold) (objects.Matter, er
 	return matter, nil
 }
 
-// MarkedToWithhold returns the messages that any active legal hold marks as withheld, sorted by room and id.
-func (d *Desk) MarkedToWithhold(ctx context.Context) (messages []event.Hit, err error) {
+// WithholdMarked is the parameter with which an export can produce the messages of MarkedToWithhold.
+const WithholdMarked = "withhold_marked"
+
+// MarkedToWithhold returns the marks of active legal holds that withhold a message, sorted by room, id and hold.
+func (d *Desk) MarkedToWithhold(ctx context.Context) (messages []adminapi.CaseMark, err error) {
 	byHold := map[string]markedMessages{}
 	err = d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
 		set, ok := e.Event.(*event.HoldMarksSet)
@@ -72,17 +76,18 @@ func (d *Desk) MarkedToWithhold(ctx context.Context) (messages []event.Hit, err 
 		}
 		return nil
 	}, auditindex.All{auditindex.Kinds(event.KindHoldMarksSet)})
-	for _, marks := range byHold {
+	for hold, marks := range byHold {
 		for message, mark := range marks {
 			if mark.Mark != event.HoldMarkProduce {
-				messages = append(messages, message)
+				messages = append(messages,
+					adminapi.CaseMark{Hold: hold, Room: message.Room, MessageID: message.MessageID})
 			}
 		}
 	}
-	slices.SortFunc(messages, func(x, y event.Hit) int {
-		return cmp.Or(cmp.Compare(x.Room, y.Room), cmp.Compare(x.MessageID, y.MessageID))
+	slices.SortFunc(messages, func(x, y adminapi.CaseMark) int {
+		return cmp.Or(cmp.Compare(x.Room, y.Room), cmp.Compare(x.MessageID, y.MessageID), cmp.Compare(x.Hold, y.Hold))
 	})
-	return slices.Compact(messages), err
+	return messages, err
 }
 
 type markedMessages map[event.Hit]objects.MarkInMatter
@@ -134,8 +139,13 @@ const TermsRecord = "terms_in_event"
 
 // termsRecordOf returns the value of TermsRecord in the record of an export, or 0.
 func termsRecordOf(read *event.AdminRead) event.Offset {
+	offset, _ := strconv.ParseUint(parametersOf(read).Get(TermsRecord), 10, 64)
+	return event.Offset(offset)
+}
+
+// parametersOf returns the parameters of a recorded request.
+func parametersOf(read *event.AdminRead) url.Values {
 	_, rawQuery, _ := strings.Cut(read.Filter, "?")
 	query, _ := url.ParseQuery(rawQuery) // the server has encoded it
-	offset, _ := strconv.ParseUint(query.Get(TermsRecord), 10, 64)
-	return event.Offset(offset)
+	return query
 }

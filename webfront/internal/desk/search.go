@@ -10,6 +10,7 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/filesearch"
 	"parley/internal/text/compliancequery"
 	"parley/internal/text/excerpt"
@@ -28,7 +29,8 @@ type Question struct {
 	Oldest      bool           // first
 	After       event.Offset   // of the last hit of the page before; 0: none
 
-	InFiles *filesearch.Search // also finds messages by the contents of their files; may be nil
+	InFiles *filesearch.Search   // also finds messages by the contents of their files; may be nil
+	Hold    *adminapi.HoldBounds // may be nil
 
 	within  func(event.RoomID, event.Offset) bool // nil: all messages
 	hasFile bool                                  // only messages with a file
@@ -82,6 +84,11 @@ func (d *Desk) prepare(ctx context.Context, q Question) (*asked, error) {
 	}
 	for _, id := range q.Rooms {
 		a.rooms[id] = true
+	}
+	if q.Hold != nil {
+		a.within = func(room event.RoomID, offset event.Offset) bool {
+			return q.Hold.Covers(room, offset) && (q.within == nil || q.within(room, offset))
+		}
 	}
 	return a, nil
 }

@@ -87,6 +87,9 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		} else if termsRecordOf(read) != 0 {
 			what += " by terms"
 		}
+		if parametersOf(read).Get(WithholdMarked) == "false" {
+			what += " that produces the messages which legal holds mark to withhold"
+		}
 	}
 	what += sought(scope.Words, e.Erased)
 	if scope.InFiles {

@@ -31,7 +31,7 @@ type FileWithin struct {
 // the log. It reads about most messages, the newest ones. texts has the uploads that were never posted.
 func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText, most int,
 ) (within []FileWithin, complete bool, err error) {
-	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms}
+	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms, Hold: q.Hold}
 	uploads, err := d.Matching(ctx, q, byOthers, texts)
 	if err != nil {
 		return nil, false, err

@@ -170,5 +170,5 @@ receive_public_key() {
 
 export_since_checkpoint() {
   parley log checkpoint >kept.checkpoint
-  parley case export --room Markets --since-checkpoint kept.checkpoint --out request-117.zip
+  parley case export --room Markets --selected-only=false --since-checkpoint kept.checkpoint --out request-117.zip
 }

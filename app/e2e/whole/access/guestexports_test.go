@@ -18,15 +18,15 @@ func TestEachKindOfExportListsItsGuests(t *testing.T) {
 	g.guest.Must(`POST /rooms/%s/posts {"key":"2","text":"a reply"}`, g.deal)
 	g.host.Must(`POST /rooms/%s/posts {"key":"3","text":"among staff"}`, g.lobby)
 	for options, want := range map[string]bool{
-		"--user host":                 true,
-		"--user host --selected-only": true,
-		"--user " + guestAddress:      true,
-		"--user host --with-rooms":    true,
-		"--room Deal --format rsmf":   true,
-		"--room Deal --format eml":    true,
-		"--filter offer":              true,
-		"--filter staff":              false,
-		"--room hannah":               false,
+		"--user host":                       true,
+		"--user host --selected-only=false": true,
+		"--user " + guestAddress:            true,
+		"--user host --with-rooms=false":    true,
+		"--room Deal --format rsmf":         true,
+		"--room Deal --format eml":          true,
+		"--filter offer":                    true,
+		"--filter staff":                    false,
+		"--room hannah":                     false,
 	} {
 		dir := filepath.Join(t.TempDir(), "case")
 		result := g.pool.Run(append([]string{"case", "export", "--out", dir}, strings.Fields(options)...)...)
@@ -55,11 +55,11 @@ func TestAnExportListsAGuestWhoReadItsMessagesLater(t *testing.T) {
 	tim.Must("POST /rooms/%s/enter", g.deal)
 	tim.Must("GET /rooms/%s/history", g.deal)
 	for options, want := range map[string]string{
-		"--room Deal":                      ",later",
-		"--room Deal --until " + beforeHim: ",later",
-		"--user host --selected-only":      ",later",
-		"--user " + late + " --with-rooms": ",later",
-		"--user " + late:                   g.deal + ",,,",
+		"--room Deal":                            ",later",
+		"--room Deal --until " + beforeHim:       ",later",
+		"--user host --selected-only=false":      ",later",
+		"--user " + late:                         ",later",
+		"--user " + late + " --with-rooms=false": g.deal + ",,,",
 	} {
 		dir := filepath.Join(t.TempDir(), "case")
 		g.pool.MustRun(append([]string{"case", "export", "--out", dir}, strings.Fields(options)...)...)

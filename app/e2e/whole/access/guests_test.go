@@ -412,7 +412,7 @@ func TestStaffSeeGuestsAndTheirEnd(t *testing.T) {
 
 // checkExports checks the list of guests in eDiscovery exports, and that a data export keeps guests what they are.
 func (g *guestTest) checkExports() {
-	for _, options := range [][]string{{}, {"--selected-only"}} {
+	for _, options := range [][]string{{}, {"--selected-only=false"}} {
 		dir := filepath.Join(g.t.TempDir(), "case")
 		g.pool.MustRun(append([]string{"case", "export", "--room", "Deal", "--out", dir}, options...)...)
 		list, err := fs.ReadFile(os.DirFS(dir), "guests.csv")

@@ -16,8 +16,9 @@ const (
 		" user_uri={writer} user_uri={user} user_uri=group:{group} result_size=1"
 	bySearch = " room={name} all_texts=false filter=topic user_uri={user}&with_conversations=true" +
 		" user_uri={user}&with_rooms=true hold={hold}" + byFilter
-	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
-		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=true" +
+	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=false" +
+		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=false" +
+		" withhold_marked=false" +
 		" filter=news filter=news&around=0 withhold_message={room}/1%3Dadvice hold={hold}" + byPeriod
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true via=true"
@@ -30,12 +31,14 @@ var recordedRoutes = []recordedRoute{
 		" about=looks before={posted} result_size=500 csv=true via=true" + byPeriod},
 	{route: "GET /backup", messages: true, variants: "after= files=0 to=/backups to=/backups&anchor=mount"},
 	{route: "GET /case", base: "format=jsonl", messages: true,
-		variants: "format=csv format=eml option=files%3Dtrue earlier=1 version=7" + withConversations + byCase},
+		variants: "format=csv format=eml option=files%3Dfalse earlier=1&selected_only=false version=7" +
+			withConversations + byCase},
 	{route: "GET /case/count", variants: "version=7" + withConversations + byCase},
 	{route: "GET /case/zip", messages: true,
-		variants: "format=jsonl option=files%3Dfalse earlier=1 version=7" + withConversations + byCase},
+		variants: "format=jsonl option=files%3Dfalse earlier=1&selected_only=false version=7" +
+			withConversations + byCase},
 	{route: "GET /data/export", messages: true, variants: "level=user level=category level=roomdirectory" +
-		" level=content scope={category} start_date={then} files=true"},
+		" level=content scope={category} start_date={then} files=false"},
 	{route: "GET /feeds/{feed}/bucket", messages: true, variants: "whole=true check=true" + byOffset + byPeriod},
 	{route: "GET /feeds/{feed}/proof", variants: "since=1 size={head} texts=true" + byOffset},
 	{route: "GET /feeds/{feed}/proof/zip", messages: true, variants: byPeriod},

@@ -136,7 +136,8 @@ func (s *scenario) countMentionsOfReporter(archives string) map[string]int {
 	for _, format := range archiveFormats {
 		s.awaitDelivery(format, messagesAndRefusals[len(messagesAndRefusals)-1].Offset)
 		outputs["archive "+format] = s.readFilesBelow(filepath.Join(archives, format))
-		paths = append(paths, "/case?format="+format, "/feeds/"+format+"/proof/zip")
+		paths = append(paths, "/case?selected_only=false&without_policy_matches=false&format="+format,
+			"/feeds/"+format+"/proof/zip")
 	}
 	for _, r := range recordedRoutes {
 		path, isRead := strings.CutPrefix(r.route, "GET ")

@@ -74,7 +74,10 @@ func TestCulledExport(t *testing.T) {
 	checkContains(t, "the notes", count.Notes, "perigrine", "Deal/4")
 	count.Notes, count.Unsearched = "", nil // the file may still wait to be read
 	want := adminapi.CaseCount{Messages: 2, Rooms: 1, People: 1, Hits: 2, Listed: 2, WithheldMessages: 3}
-	if !reflect.DeepEqual(count, want) {
+	if len(count.Quotations) != 2 || count.Quotations[0].RoomName != "Deal" {
+		t.Errorf("the count lists the quotations %+v", count.Quotations)
+	}
+	if count.Quotations = nil; !reflect.DeepEqual(count, want) {
 		t.Errorf("the count is %+v, want %+v", count, want)
 	}
 	if byName := pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?filter=Quill")); byName.Hits != 1 {
@@ -137,51 +140,6 @@ func newMatter(t *testing.T) *textRoom {
 	return r
 }
 
-func TestExportWarnsOfMessagesMarkedToWithhold(t *testing.T) {
-	t.Parallel()
-	r := newMatter(t)
-	warns := func(request string) bool {
-		return strings.Contains(warningsOf(r.officer.Must("GET %s", request)), `marks to withhold: "Desk/1"`)
-	}
-	for query, want := range map[string]bool{
-		"user=hold:Matter": true, "room=Desk": true, "filter=advice&around=0": true,
-		"hold=Matter": false, "user=alice": false, "filter=card&around=0": false, "withhold_room=Desk": false,
-	} {
-		for _, route := range []string{"/case/zip?", "/case?format=csv&", "/case/count?"} {
-			if got := warns(route + query); got != want {
-				t.Errorf("%s%s warns: %t", route, query, got)
-			}
-		}
-	}
-	pages := pooltest.Decoded(t, r.officer.Must("GET /case/zip?hold=Matter").Text)
-	checkContains(t, "the pages", pages, "Answers message 1, which is withheld", "Shown only in its thread")
-	r.officer.Must("DELETE /holds/Matter")
-	if warns("/case/zip?room=Desk") {
-		t.Error("the marks of a released hold cause a warning")
-	}
-	r.officer.Must(`POST /rooms {"name":"Other","category":"Texts"}`)
-	checkContains(t, "the warnings", warningsOf(r.officer.Must("GET /case/zip?room=Desk&withhold_room=Other")),
-		"not among the chosen rooms: 1")
-}
-
-func TestExportWarnsOfQuotationsOfMessagesMarkedToWithhold(t *testing.T) {
-	t.Parallel()
-	r := newMatter(t)
-	r.post(r.alice, "> falcon advice")
-	for query, want := range map[string]bool{
-		"user=alice": true, "room=Desk": true, "user=alice&filter=advice": true,
-		"hold=Matter": false, "user=bob": false, "withhold_message=Desk/1=advice": false, "withhold_room=Desk": false,
-		"user=alice&withhold_message=Desk/4=advice": false, "filter=card&around=0": false,
-	} {
-		for _, route := range []string{"/case/zip?", "/case/count?"} {
-			warnings := warningsOf(r.officer.Must("GET %s", route+query))
-			if strings.Contains(warnings, `a message that a legal hold withholds: "Desk/4"`) != want {
-				t.Errorf("%s%s warns %q", route, query, warnings)
-			}
-		}
-	}
-}
-
 func TestRecordOfAnExportByTerms(t *testing.T) {
 	t.Parallel()
 	r := newMatter(t)
@@ -218,7 +176,7 @@ func TestVerdictNamesWhoOrderedAnErasure(t *testing.T) {
 	r := newTextRoom(t, 1)
 	r.post(r.alice, "mine")
 	r.eraseAlice()
-	zipped := r.officer.Must("GET /case/zip?room=Desk").Text
+	zipped := r.officer.Must("GET /case/zip?room=Desk&selected_only=false").Text
 	got := verdictOn(pooltest.Unzip(t, zipped), r.pool.ReadFile(publicKeyFile))
 	checkContains(t, "the gaps", strings.Join(got.GapTexts(), " "), `the server (as "admin:boss" had ordered on `)
 }

@@ -101,7 +101,7 @@ func TestProofsAndFeedsOutlastUserErase(t *testing.T) {
 	proofs := map[string]string{}
 	prove := func(when string) {
 		for _, path := range []string{
-			"/case/zip?format=jsonl", "/case/zip?format=csv&user=alice&selected_only=true",
+			"/case/zip?format=jsonl&selected_only=false&without_policy_matches=false", "/case/zip?user=alice",
 			"/case/zip?format=rsmf&room=Desk", "/supervisions/Desk/proof",
 		} {
 			proofs[path+when] = r.officer.Must("GET %s", path).Text

@@ -25,21 +25,21 @@ func (r *textRoom) checkProven(name, zipped string) (selection string) {
 func (r *textRoom) provenExport(query string) string {
 	zipped := r.officer.Must("GET /case/zip?%s", query).Text
 	selection := r.checkProven(query, zipped)
-	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
+	if strings.Contains(selection, "Policy matches were not selected") == strings.Contains(query, withMatches) {
 		r.t.Errorf("%s: %s", query, selection)
 	}
 	return pooltest.ZipContents(r.t, zipped, "")
 }
 
-const withoutMatches = "&without_policy_matches=true"
+const withMatches = "&without_policy_matches=false"
 
 func (r *textRoom) checkExports() {
-	for _, query := range []string{"format=jsonl", "format=csv&selected_only=true"} {
+	for _, query := range []string{"format=jsonl&selected_only=false", "format=csv"} {
 		query += "&option=files%3Dfalse" // a file has the word of the text that was read from it
-		r.expectWords(query, r.provenExport(query), func(k *textkinds.Kind) bool {
+		r.expectWords(query+withMatches, r.provenExport(query+withMatches), func(k *textkinds.Kind) bool {
 			return k.Exported != textkinds.NotExported
 		})
-		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
+		r.expectWords(query, r.provenExport(query), func(k *textkinds.Kind) bool {
 			return k.Exported == textkinds.Always
 		})
 	}
@@ -53,7 +53,7 @@ func TestEveryKindOfTextInCulledExports(t *testing.T) {
 	withhold := fmt.Sprintf("&withhold_message=Desk/%d=advice", r.post(r.bob, "privileged"))
 	everyMessage := "&filter=privileged&around=1000"
 	for _, query := range []string{
-		"format=jsonl" + withhold, "format=csv&selected_only=true" + withhold, "format=jsonl" + everyMessage,
+		"format=jsonl&selected_only=false" + withhold, "format=csv" + withhold, "format=jsonl" + everyMessage,
 	} {
 		query += "&option=files%3Dfalse" // a file has the word of the text that was read from it
 		zipped := r.officer.Must("GET /case/zip?%s", query).Text
@@ -82,38 +82,15 @@ func TestExportsWithoutPolicyMatches(t *testing.T) {
 		planters[kind](r, "zebra")
 	}
 	for _, query := range []string{
-		"user=alice&with_rooms=true&selected_only=true", "user=alice&format=rsmf", "user=admin:boss&format=jsonl",
-		"room=Desk&selected_only=true", "format=eml&selected_only=true",
+		"user=alice", "user=alice&format=rsmf", "user=admin:boss&format=jsonl&selected_only=false", "room=Desk",
+		"format=eml",
 	} {
-		files := r.provenExport(query + withoutMatches)
+		files := r.provenExport(query)
 		for _, secret := range []string{"zebra", "Promises", "content_matched", "message_reviewed", "flagged"} {
 			if strings.Contains(files, secret) {
 				t.Errorf("%s reveals %q", query, secret)
 			}
 		}
-	}
-	for query, want := range map[string]bool{
-		"user=alice": true, "user=bob": false, "room=Desk": false, "user=alice" + withoutMatches: false,
-	} {
-		warnings := warningsOf(r.officer.Must("GET /case/count?%s", query))
-		if strings.Contains(warnings, "includes policy matches") != want {
-			t.Errorf("%s warns: %q", query, warnings)
-		}
-	}
-}
-
-func TestExportWarnsOfAPolicyTrial(t *testing.T) {
-	t.Parallel()
-	r := newTextRoom(t, 1)
-	warns := func() bool {
-		return strings.Contains(warningsOf(r.officer.Must("GET /case/count?user=admin:boss")), "policy matches")
-	}
-	r.officer.Must("GET /messages?filter=oak")
-	before := warns()
-	r.officer.Must(`PUT /content-policies/Deals?what_if=true&since=2020-01-01T00:00:00Z ` +
-		`{"action":"flag","terms":["oak"]}`)
-	if after := warns(); before || !after {
-		t.Errorf("it warns before the trial: %t, and after it: %t", before, after)
 	}
 }
 
@@ -122,8 +99,8 @@ func TestNarrowedExportsNeverRevealTheMatterOfAHold(t *testing.T) {
 	r := newTextRoom(t, 1)
 	planters[textkinds.HoldTerms](r, "zebra")
 	for _, query := range []string{
-		withoutMatches, withoutMatches + "&selected_only=true", withoutMatches + "&user=bob",
-		withoutMatches + "&room=Desk", "&withhold_room=Desk", "&withhold_room=Desk&user=admin:boss",
+		"", "&selected_only=false", "&user=bob", "&room=Desk", withMatches + "&withhold_room=Desk",
+		withMatches + "&withhold_room=Desk&user=admin:boss",
 	} {
 		r.officer.Must("GET /case?format=jsonl%s", query)
 		zipped := r.officer.Must("GET /case/zip?format=jsonl%s", query).Text

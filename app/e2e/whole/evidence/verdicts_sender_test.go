@@ -122,9 +122,7 @@ func (s *proofSender) request(kind verdict.ProofKind) (command, route string, qu
 	case verdict.Archive:
 		return "feed prove --feed " + s.feed, "/feeds/" + s.feed + "/proof/zip", url.Values{}
 	case verdict.Barrier:
-		command = "wall prove Deals" + asOptions(query)
-		query.Set("short", "true")
-		return command, "/walls/Deals/proof", query
+		return "wall prove Deals" + asOptions(query), "/walls/Deals/proof", query
 	case verdict.Supervision:
 		return "supervision prove Desk" + asOptions(query), "/supervisions/Desk/proof", query
 	default:

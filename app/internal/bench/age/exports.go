@@ -76,7 +76,7 @@ func verification(task string, c cost) Figure {
 
 func (t *trial) exportAll(ctx context.Context) error {
 	out := t.path("complete.zip")
-	e, err := t.exportRoom(ctx, out)
+	e, err := t.exportRoom(ctx, out, "--selected-only=false")
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math/bits"
-	"slices"
 
 	"parley/log/event"
 )
@@ -23,7 +22,9 @@ type Ends struct{ Before, Last, After event.Time }
 func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, error) {
 	c := &checker{reader: reader{in: proofs}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
 	c.of = "the export"
-	c.omitsKind = func(_ byte, kind event.Kind) bool { return scope.OmitsKind(kind) }
+	c.omitsKind = func(list byte, kind event.Kind) bool {
+		return scope.OmitsKind(kind) || list == acts && scope.OmitsAct != nil && scope.OmitsAct(kind)
+	}
 	if err := c.all(scope.subjects(), root); err != nil {
 		return Ends{}, err
 	}
@@ -55,11 +56,17 @@ type checker struct {
 	of      string // what has the events, for errors
 	scope   *Scope
 	events  Events
-	secrets []salt                      // of the selected rooms, or if the case selects all, of the withheld ones
+	secrets []roomSecret                // of the selected rooms, or if the case selects all, of the withheld ones
 	times   map[event.Offset]event.Time // for Ends
 
 	omitsKind func(list byte, kind event.Kind) bool   // whether such an item may stay undisclosed
 	sawPruned func(list byte, b bounds, items uint64) // may be nil
+}
+
+// roomSecret lets the reader recognise the items of a room in other lists.
+type roomSecret struct {
+	room   event.RoomID
+	secret salt
 }
 
 // all reads the proofs for some subjects, which must have all disclosed events.
@@ -101,7 +108,7 @@ func (c *checker) subject(s subject) hash {
 		parts = append(parts, h[:])
 	}
 	if s.typ == roomType {
-		h := c.part(s, s.secret, c.secret)
+		h := c.part(s, s.secret, func() hash { return c.secret(event.RoomID(s.name)) })
 		parts = append(parts, h[:])
 	}
 	node := sum(hashOfSubject, parts...)
@@ -126,9 +133,9 @@ func (c *checker) part(of subject, needed bool, open func() hash) hash {
 	return c.hash()
 }
 
-func (c *checker) secret() hash {
+func (c *checker) secret(room event.RoomID) hash {
 	secretSalt, secret := c.salt(), c.salt()
-	c.secrets = append(c.secrets, secret)
+	c.secrets = append(c.secrets, roomSecret{room, secret})
 	return sum(hashOfSecret, secretSalt[:], secret[:])
 }
 
@@ -157,6 +164,7 @@ const (
 	formEvent
 	formTag
 	formKind
+	formPlace
 )
 
 // tree reads the tree of 1<<height items from the item first on, and returns B and C of its top.
@@ -174,6 +182,8 @@ func (c *checker) tree(l *list, first uint64, height int) (top [2 * len(hash{})]
 		boundsHash, content = c.disclosedItem(l)
 	case (form == formTag || form == formKind) && height == 0:
 		boundsHash, content = c.hash(), c.excludedItem(l, first, form == formKind)
+	case form == formPlace && height == 0:
+		boundsHash, content = c.placedItem(l, first)
 	default:
 		c.fail(errMalformed)
 	}
@@ -247,12 +257,30 @@ func (c *checker) excludedItem(l *list, itemNumber uint64, withKind bool) hash {
 	return sum(hashOfItem, tag[:], kindHash[:])
 }
 
+// placedItem reads an undisclosed item, whose room and offset must show that it is outside the ranges of that room.
+func (c *checker) placedItem(l *list, itemNumber uint64) (boundsHash, content hash) {
+	boundsSalt, b, tag, kindHash := c.salt(), c.bounds(), c.salt(), c.hash()
+	ranges, isBounded := c.scope.RoomRanges[c.roomOf(l, itemNumber, tag)]
+	if l.of.typ != addressType || !isBounded || ranges.Has(b.first) {
+		c.fail(fmt.Errorf("%s lacks event %d of %s, which it selects", c.of, b.first, l.of))
+	}
+	return b.hash(boundsSalt), sum(hashOfItem, tag[:], kindHash[:])
+}
+
+// roomOf returns the room of an item, or "" if it is none of those whose secrets are opened.
+func (c *checker) roomOf(l *list, itemNumber uint64, tag salt) event.RoomID {
+	for _, known := range c.secrets {
+		h := sum(hashOfTag, known.secret[:], number(itemNumber), []byte{l.id}, []byte(l.of.name))
+		if salt(h[:len(tag)]) == tag {
+			return known.room
+		}
+	}
+	return ""
+}
+
 // isInExcludedRoom reports whether an item is in none of the selected rooms, or in a withheld one.
 func (c *checker) isInExcludedRoom(l *list, itemNumber uint64, tag salt) bool {
-	isKnown := slices.ContainsFunc(c.secrets, func(secret salt) bool {
-		h := sum(hashOfTag, secret[:], number(itemNumber), []byte{l.id}, []byte(l.of.name))
-		return salt(h[:len(tag)]) == tag
-	})
+	isKnown := c.roomOf(l, itemNumber, tag) != ""
 	if len(c.scope.Rooms) == 0 {
 		return isKnown
 	}

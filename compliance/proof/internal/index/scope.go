@@ -22,8 +22,12 @@ type Scope struct {
 	Conversations     []event.RoomID
 	Received          map[event.RoomID]event.OffsetRanges
 
+	RoomRanges map[event.RoomID]event.OffsetRanges // of the rooms that are selected only in part
+
 	// OmitsKind reports whether the case may lack events of a kind, wherever they are.
 	OmitsKind func(event.Kind) bool
+	// OmitsAct is OmitsKind for the events that the case would select only because one of its people caused them.
+	OmitsAct func(event.Kind) bool
 }
 
 // The types of subjects.
@@ -105,17 +109,22 @@ func (s *Scope) subjects() (all []subject) {
 
 func (s *Scope) room(id event.RoomID) subject {
 	room := subject{typ: roomType, name: string(id)}
+	selected := s.inPeriod
+	if ranges, isBounded := s.RoomRanges[id]; isBounded {
+		inRanges := overlapping(ranges)
+		selected = func(b bounds) bool { return inRanges(b) && s.inPeriod(b) }
+	}
 	switch {
 	case slices.Contains(s.Withheld, id):
 		room.secret = len(s.Rooms) == 0
 		return room
 	case len(s.People) == 0:
-		room.lists = map[byte]region{roomContent: s.inPeriod, roomOther: s.inPeriod}
+		room.lists = map[byte]region{roomContent: selected, roomOther: selected}
 	case slices.Contains(s.Conversations, id):
-		room.lists = map[byte]region{roomContent: s.inPeriod}
+		room.lists = map[byte]region{roomContent: selected}
 	case len(s.Received[id]) > 0:
 		received := overlapping(s.Received[id])
-		room.lists = map[byte]region{roomContent: func(b bounds) bool { return received(b) && s.inPeriod(b) }}
+		room.lists = map[byte]region{roomContent: func(b bounds) bool { return received(b) && selected(b) }}
 	}
 	room.secret = len(s.People) > 0 && slices.Contains(s.Rooms, id)
 	return room

@@ -298,12 +298,3 @@ func TestAFirstVersionOutsideTheScopeIsWithheldToo(t *testing.T) {
 		t.Errorf("the plan withholds %v", plan.Withheld)
 	}
 }
-
-func TestProducedFollowsVersions(t *testing.T) {
-	all := posts{{outside: true}, {outside: true}, {edits: 1}, {room: "b"}}
-	isInScope := func(e *event.Envelope) bool { return !all[e.Offset-1].outside }
-	got, err := Produced(all, []Ref{{"a", 1}, {"a", 2}, {"b", 4}}, isInScope)
-	if want := []Ref{{"a", 1}, {"b", 4}}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("%v, %v, want %v", got, err, want)
-	}
-}

@@ -33,15 +33,17 @@ func (a *API) caseRoutes() []core.Route {
 		core.WithConversations, core.WithRooms, caseOfHold,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
 			"counts its messages. A name must mean one room"},
-		{Name: "without_policy_matches", Kind: "boolean", Doc: "leave out content policies, their matches, blocked " +
-			"texts, reviews, and the records of administrators that can name them"},
+		{Name: "without_policy_matches", Kind: "boolean", Default: true, Doc: "leave out content policies, their " +
+			"matches, blocked texts and reviews; with selected_only also what the people did as administrators"},
+		withholdMarked,
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
 	choice = append(choice, cullingParams...)
-	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf"},
-		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
-		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
-	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other rooms and people; " +
-		"the pool's index proves that nothing is missing"}}
+	form := []core.Param{{Name: "format", Default: "csv", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf"},
+		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE; files=false leaves out the files"},
+		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof; " +
+			"it needs selected_only=false"}}
+	only := []core.Param{{Name: "selected_only", Kind: "boolean", Default: true,
+		Doc: "reveal nothing of other rooms and people; false: the proof has all events of the period"}}
 	version := []core.Param{{Name: "version", Values: []string{"3", "4", "5", "6", "7"}, Doc: newestFormatDoc + "7"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
@@ -49,8 +51,8 @@ func (a *API) caseRoutes() []core.Route {
 			Params:  slices.Concat(choice, form, only, version)},
 		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
 			Params: slices.Concat(choice, form, only, version),
-			Summary: "An eDiscovery export as one zip file, with a page for browsers and the shared files; " +
-				"by default its records are csv. If the rest cannot be written, the connection is aborted"},
+			Summary: "An eDiscovery export as one zip file, with a page for browsers. " +
+				"If the rest cannot be written, the connection is aborted"},
 		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{},
 			Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
 			Summary: "How many messages, rooms, authors and files the zip file of an eDiscovery export would have"},
@@ -60,7 +62,7 @@ func (a *API) caseRoutes() []core.Route {
 // ofCase returns a handler that reads the question for a case. The answer reads the log, for at most MaxRebuilds requests at once.
 func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Prover, adminapi.CaseQuery) error) core.Handler {
 	return a.proving(func(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {
-		r, marks, err := a.readHold(w, r)
+		r, hold, err := a.readHold(w, r)
 		if err != nil {
 			return err
 		}
@@ -68,10 +70,9 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err != nil {
 			return err
 		}
-		marks.addTo(&q)
+		hold.addTo(&q)
 		q.AsRead = a.Desk().AsRead
-		q.Privileged, err = a.Desk().MarkedToWithhold(r.Context())
-		if err != nil {
+		if err := a.readMarks(r, &q); err != nil {
 			return err
 		}
 		if err := a.readCulling(w, r, &q); err != nil {
@@ -85,7 +86,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 			return err
 		}
 		core.AddWarnings(w, q.Notes)
-		q.Limits, q.LeftOut, q.HasMatches = new(event.Disclosure), new(adminapi.ReceivedLeftOut), new(bool)
+		q.Limits = new(event.Disclosure)
 		q.Warn = func(warning string) { warnSender(w, r, warning) }
 		select {
 		case a.Rebuilds <- struct{}{}:
@@ -107,10 +108,13 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	if v.Err != nil {
 		return q, v.Err
 	}
-	q.WithoutMatches = v.Get("without_policy_matches") == "true"
+	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), "true"
+	q.SelectedOnly, q.WithoutMatches = v.Get("selected_only") != "false", v.Get("without_policy_matches") != "false"
+	q.WithoutAdministration = q.SelectedOnly && q.WithoutMatches
 	q.Withhold = v.Values["withhold_room"]
-	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
-		return q, chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
+	if q.SelectedOnly && q.Earlier != 0 {
+		return q, chat.Refuse(chat.CodeInvalid, "earlier needs selected_only=false, because a consistency proof has "+
+			"hashes of other events. The export then reveals all activity of its period")
 	}
 	for _, o := range v.Values["option"] {
 		name, value, ok := strings.Cut(o, "=")
@@ -120,21 +124,6 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 		q.Options[name] = value
 	}
 	return q, nil
-}
-
-// caseWarnings says what a Prover has found that the exporter may not expect.
-func caseWarnings(q *adminapi.CaseQuery) []string {
-	warnings := q.LeftOut.Warnings("message")
-	switch {
-	case !*q.HasMatches:
-		return warnings
-	case q.WithoutMatches || len(q.Withhold) > 0:
-		return append(warnings, "policy matches are left out. An expert can still infer from the proof which "+
-			"messages were flagged, but no policy, term or note")
-	}
-	return append(warnings, "this export includes policy matches or other records of supervision. As csv or jsonl, "+
-		"it reveals the names and terms of content policies, blocked texts, passages of files and review notes. "+
-		"To leave them out, add --without-policy-matches, or without_policy_matches=true in the API")
 }
 
 func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
@@ -151,7 +140,6 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if err != nil {
 		return err
 	}
-	warnings = append(warnings, caseWarnings(&q)...)
 	core.AddWarnings(w, warnings)
 	n.Notes = strings.TrimSpace(strings.Join(slices.Concat(q.Notes, warnings, []string{n.Notes}), "\n"))
 	return answer.JSON(w, http.StatusOK, n)
@@ -159,10 +147,9 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 
 func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
 	q.Page = true
-	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
 	z := a.newProofZip(w, r, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	export := &caseExport{api: a, request: r, query: &q}
-	_, err := p.Case(r.Context(), q, func() error { return export.begin(w) }, export.showing(z.Piece))
+	_, err := p.Case(r.Context(), q, func() error { return export.begin() }, export.showing(z.Piece))
 	if err == nil {
 		err = export.listInHold()
 	}
@@ -178,17 +165,12 @@ type caseExport struct {
 	requested     event.Offset // the record of the request, if the export has a later one of its own
 }
 
-// begin records the export, and then tells what it leaves out: a count reveals something too.
-func (x *caseExport) begin(w http.ResponseWriter) error {
-	record := x.record
+// begin records the export.
+func (x *caseExport) begin() error {
 	if x.query.Culls() {
-		record = x.recordRequest
+		return x.recordRequest()
 	}
-	if err := record(); err != nil {
-		return err
-	}
-	core.AddWarnings(w, caseWarnings(x.query))
-	return nil
+	return x.record()
 }
 
 // recordRequest records an export with terms or withheld messages, which can still be refused for these. The record
@@ -215,11 +197,8 @@ func (x *caseExport) withoutTerms() *http.Request {
 func (x *caseExport) record() error {
 	scope := *x.query.Limits
 	scope.Messages, scope.Details, scope.SearchWords = true, true, true
-	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false" ||
+	scope.Files = x.query.Options["files"] != "false" ||
 		x.query.Options[adminapi.OptionParticipants] == adminapi.ByRecipients
-	if x.query.Format == adminapi.CaseFormatRSMF { // it attaches them unless it is told not to
-		scope.Files = x.query.Options["files"] != "false"
-	}
 	x.conversations = len(scope.Conversations)
 	return x.api.RecordRead(x.withoutTerms(), scope)
 }
@@ -248,7 +227,7 @@ func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 	var s *answer.Stream
 	export := &caseExport{api: a, request: r, query: &q}
 	lacks, err := p.Case(r.Context(), q, func() error {
-		if err := export.begin(w); err != nil {
+		if err := export.begin(); err != nil {
 			return err
 		}
 		s = answer.NewStream(w)

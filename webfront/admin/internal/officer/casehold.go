@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 
@@ -9,30 +10,44 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/core"
+	"parley/webfront/internal/desk"
 )
 
 var caseOfHold = core.Param{Name: "hold", Doc: "export what this legal hold covers, in the place of people and " +
 	"rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. " +
 	"The hold lists the export"}
 
-// readHold returns a request with the scope and the terms of the legal hold that it names, and the hold's marks. A
-// request without a hold stays as it is.
-func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, holdMarks, error) {
+var withholdMarked = core.Param{Name: desk.WithholdMarked, Kind: "boolean", Default: true,
+	Doc: "withhold the messages that any active legal hold marks to withhold, and their quotations. false produces " +
+		"them, except for the marks of the hold that is exported; the audit log records that"}
+
+// readMarks adds the messages that legal holds mark to withhold to a query, unless the request wants them produced.
+func (a *API) readMarks(r *http.Request, q *adminapi.CaseQuery) (err error) {
+	if r.URL.Query().Get(withholdMarked.Name) != "false" {
+		q.Marked, err = a.Desk().MarkedToWithhold(r.Context())
+	}
+	return err
+}
+
+// readHold returns a request with the scope and the terms of the legal hold that it names, and the rest of the hold.
+// A request without a hold stays as it is.
+func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, exportedHold, error) {
 	if !r.URL.Query().Has(caseOfHold.Name) {
-		return r, holdMarks{}, nil
+		return r, exportedHold{}, nil
 	}
 	d := a.Desk()
 	hold, err := core.ActiveHold(d.State, r.URL.Query().Get(caseOfHold.Name))
 	if err != nil {
-		return nil, holdMarks{}, err
+		return nil, exportedHold{}, err
 	}
-	query, err := a.QueryOfHold(w, r, d.State, &hold, core.ScopeNames{People: "user", Since: "since", Until: "until"})
+	names := core.ScopeNames{People: "user", Since: "since", Until: "until"}
+	query, bounds, err := core.QueryOfHold(r, d.State, &hold, names)
 	if err != nil {
-		return nil, holdMarks{}, err
+		return nil, exportedHold{}, err
 	}
 	matter, err := d.Matter(r.Context(), &hold)
 	if err != nil {
-		return nil, holdMarks{}, err
+		return nil, exportedHold{}, err
 	}
 	query.Set(caseOfHold.Name, hold.Name)
 	switch {
@@ -41,28 +56,32 @@ func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, h
 			core.AddWarning(w, "the filter replaces the terms of the hold in this export")
 		}
 	case matter.TermsErased:
-		return nil, holdMarks{}, chat.Refuse(chat.CodeConflict,
+		return nil, exportedHold{}, chat.Refuse(chat.CodeConflict,
 			"the terms of legal hold %q were erased; set them again with `parley hold terms`", hold.Name)
 	case matter.Terms != "":
 		query.Set("filter", matter.Terms)
 	}
-	var marks holdMarks
+	marks := exportedHold{bounds: bounds}
 	for _, mark := range matter.Marks {
 		message := adminapi.CaseMessage{Room: string(mark.Room), ID: mark.MessageID, Optional: true}
 		if mark.Mark == event.HoldMarkProduce {
 			marks.produce = append(marks.produce, message)
 		} else {
-			message.Reason = mark.Reason
+			message.Reason = cmp.Or(mark.Reason, adminapi.NeutralReason) // an erasure can have taken it
 			marks.withhold = append(marks.withhold, message)
 		}
 	}
 	return core.WithQuery(r, query), marks, nil
 }
 
-// holdMarks has the marked messages of a legal hold.
-type holdMarks struct{ produce, withhold []adminapi.CaseMessage }
+// exportedHold has what the parameters of a request cannot say about a legal hold.
+type exportedHold struct {
+	bounds            *adminapi.HoldBounds // nil: the export is not of a hold
+	produce, withhold []adminapi.CaseMessage
+}
 
-func (m holdMarks) addTo(q *adminapi.CaseQuery) {
+func (m exportedHold) addTo(q *adminapi.CaseQuery) {
+	q.Hold = m.bounds
 	q.ProduceMessages = append(q.ProduceMessages, m.produce...)
 	q.WithholdMessages = append(q.WithholdMessages, m.withhold...)
 }

@@ -29,8 +29,8 @@ func (a *API) wallProofRoutes() []core.Route {
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
 			coverParam,
 			{Name: "version", Values: []string{"3"}, Doc: newestFormatDoc + "3"},
-			{Name: "short", Kind: "boolean", Doc: "with since: of the time before the period, include only what " +
-				"decides who may read which room"}},
+			{Name: "short", Kind: "boolean", Default: true, Doc: "of the time before the period, include only " +
+				"what decides who may read which room; false: all events since the pool began"}},
 		Summary: "A signed report on whether an information barrier held, also a removed one, as one zip file " +
 			"for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
 }
@@ -51,7 +51,7 @@ func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	}
 	defer done()
 	z := a.newProofZip(w, r, a.Now().UTC().Format("wall-2006-01-02-150405.zip"))
-	name, short := r.PathValue("wall"), v.Get("short") == "true"
+	name, short := r.PathValue("wall"), v.Get("short") != "false"
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Details: true, Name: name}) }
 	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, short, begin, z.Piece))
 }

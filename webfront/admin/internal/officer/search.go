@@ -71,7 +71,7 @@ func (a *API) readSearchScope(w http.ResponseWriter, r *http.Request, d *desk.De
 ) (scope event.Disclosure, byOthers recipients.Received, err error) {
 	v := core.QueryOf(r)
 	when := v.Period("start_date", "end_date")
-	q.From, q.To = when.Since, when.Until
+	q.From, q.To, q.Hold = when.Since, when.Until, core.HoldBoundsOf(r)
 	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
 	var categories []event.CategoryID
 	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
