@@ -37,6 +37,9 @@ func (v *verifier) archive() error {
 	if err := v.checkGuestFile(want); err != nil {
 		return err
 	}
+	if err := v.checkForwards(want); err != nil {
+		return err
+	}
 	next := r.First
 	for _, x := range v.files {
 		if x.First != next {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/forwarded"
 )
 
 // Format is the format of every new proof. oldformats.go has those of earlier releases.
@@ -42,6 +43,7 @@ type Feature string
 // The features that code asks for. The others are only rows of the table.
 const (
 	FeatureRecipients     Feature = "recipients"
+	FeatureForwards       Feature = "forwards"
 	featureTexts          Feature = "texts"
 	featureLinkedFiles    Feature = "linked_files"
 	featureIndex          Feature = "index"
@@ -85,6 +87,7 @@ var features = []featureRule{
 	{name: featureRSMFJoins, kinds: exportKinds, usedBy: (*Proof).hasRSMFWithJoins},
 	{name: featureGroupsOfPeriod, kinds: exportKinds, usedBy: (*Proof).hasGroupsOfPeriod},
 	{name: featureCheckedAuthors, kinds: exportKinds, always: exportKinds},
+	{name: FeatureForwards, kinds: exportKinds, files: []string{forwarded.File}},
 	exportFeature("guests", func(c *Case) bool { return len(c.Guests) > 0 }),
 	exportFeature("custodians", (*Case).hasCustodians),
 	exportFeature("received", (*Case).hasReceived),

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"parley/compliance/proof/internal/review"
+	"parley/internal/export/forwarded"
 	"parley/internal/export/verdict"
 	"parley/internal/text/plain"
 )
@@ -187,6 +188,7 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	if c.Newer != nil {
 		l.listCount(verdict.LeftOut, c.Newer.Messages, "Messages whose later correction or withdrawal is not included")
 	}
+	l.listCount(verdict.LeftOut, r.forwards.leftOut, "Linked messages that are left out, as "+forwarded.FileCSV+" says")
 	l.listCount(verdict.LeftOut, said.Earlier,
 		"Corrections whose originals are older than this period, and not included")
 	for _, owner := range c.EarlierOwners {

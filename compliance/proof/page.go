@@ -129,6 +129,7 @@ func (v *verifier) beside() error {
 // draw passes on the shared files under their names, and then the pages.
 func (v *verifier) draw(put func(name string, b []byte) error, share func(name string, f upload) error) error {
 	p, r := v.paging, v.report
+	p.SetForwards(v.forwards)
 	for _, f := range p.shared {
 		if err := share(p.Share(f.FileUploaded), f); err != nil {
 			return err

@@ -74,6 +74,8 @@ type Report struct {
 	hasGroupsOfPeriod bool // the groups of an export stand for all who were members in its period
 
 	needs07 needs07
+
+	forwards forwardCounts
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

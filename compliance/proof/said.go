@@ -175,6 +175,9 @@ func (v *verifier) said() (err error) {
 	if err := v.links(c.shared); err != nil {
 		return err
 	}
+	if err := v.checkFilesOfOriginals(c.shared.seen); err != nil {
+		return err
+	}
 	return v.unshared(c.shared.seen)
 }
 

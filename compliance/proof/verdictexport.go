@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/internal/export/culling"
+	"parley/internal/export/forwarded"
 	"parley/internal/export/verdict"
 	"parley/internal/text/plain"
 )
@@ -19,6 +20,12 @@ func (r *Report) exportVerdict() verdict.Verdict {
 	v.Summary = strings.Join(strings.Fields(v.Summary+" "+r.completeness(&v)+" "+r.Said.erasures.Summary()), " ")
 	v.Selection = slices.Insert(v.Selection, 1, r.culledCoverage()...)
 	var vouched sentences
+	if n := r.forwards.originals; n > 0 {
+		v.Selection = append(v.Selection, fmt.Sprintf("Forwarded messages whose originals are in %s: %d.",
+			forwarded.FileCSV, n))
+		vouched = append(vouched, "That the originals of forwards have all their versions, and their names and files.")
+		vouched.count(r.forwards.vouched, "Originals of forwards from before parley 0.3")
+	}
 	vouched.addIf(r.Said.Listed > 0, "That the listed messages lack the terms.")
 	vouched.addIf(r.Said.WithheldMessages > 0, "Who received the withheld messages, and why they are withheld.")
 	vouched.addIf(r.vouchesForErasures, "Who erased messages, when, and whether that was routine expiry.")

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/internal/export/forwarded"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
@@ -80,6 +81,8 @@ type verifier struct {
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
 	end    event.Offset            // of the receipt for the last file
+
+	forwards *forwarded.Index // nil: the export has none
 
 	rotations *Keys // nil: the pool has its first key
 	chain     chain

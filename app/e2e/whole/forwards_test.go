@@ -3,10 +3,12 @@ package whole
 // These tests follow single forwards through all that must know them. The operations have the random histories.
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/rand"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -118,6 +120,7 @@ func TestForwards(t *testing.T) {
 		"a guess", "-clients out")
 	s.expect("the export of somebody who may not read it", exported("filter=falcon+OR+guess&user=cat"),
 		"a guess", "-clients out")
+	s.expectOriginalsInExports(original)
 	s.expectReviews()
 
 	s.holdSales()
@@ -137,6 +140,70 @@ func TestForwards(t *testing.T) {
 	pooltest.Until(t, "the forward in the imported copy", func() bool {
 		return strings.Contains(copied.pool.Admin().Must("GET /messages?filter=falcon&room=Sales").Text, "clients")
 	})
+}
+
+// export returns all bytes of an export that the verifier accepts.
+func (s *forwardScene) export(options ...string) string {
+	s.t.Helper()
+	out := filepath.Join(s.t.TempDir(), "export.zip")
+	s.pool.MustRun(slices.Concat([]string{"case", "export", "--out", out}, options)...)
+	s.expect(fmt.Sprint("the verdict on ", options), s.pool.Verify(out, "--complete"), "proven:")
+	zipped, err := os.ReadFile(out)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return pooltest.Decoded(s.t, string(zipped))
+}
+
+// expectOriginalsInExports checks the exports of Bob's forward of a message with two versions and a file.
+func (s *forwardScene) expectOriginalsInExports(original uint64) {
+	whole := []string{"falcon is downgraded", "falcon on friday", "osprey", "Forwarded: posted by", "-heron"}
+	for _, format := range exportFormats {
+		s.expect("Sales as "+format, s.export("--room", "Sales", "--format", format), append(whole, "left out")...)
+	}
+	s.expect("Sales with all events", s.export("--room", "Sales", "--selected-only=false"), whole...)
+	s.expect("what Bob wrote", s.export("--user", "bob", "--with-rooms=false"), whole...)
+	s.expect("without files", s.export("--room", "Sales", "--option", "files=false"), "friday", "-osprey")
+	leftOut := []string{"clients", "left out", "-falcon", "-osprey", "-Research", "-ann@"}
+	s.expect("Cat's export", s.export("--user", "cat"), leftOut...)
+	s.expect("a withheld room", s.export("--room", "Sales", "--withhold-room", "Research"), leftOut...)
+
+	s.pool.MustRun("hold", "set", "Other", "--room", "Research", "--reason", "letter")
+	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(original), "--as", "withhold",
+		"--reason", "advice")
+	s.expect("a marked original", s.export("--room", "Sales"), leftOut...)
+	s.pool.MustRun("hold", "release", "Other", "--reason", "closed", "--force")
+
+	directory := filepath.Join(s.t.TempDir(), "export")
+	s.pool.MustRun("case", "export", "--room", "Sales", "--format", "csv", "--out", directory)
+	list := filepath.Join(directory, "forwards.csv")
+	content, err := os.ReadFile(list)
+	if err == nil {
+		err = os.WriteFile(list, bytes.Replace(content, []byte("friday"), []byte("monday"), 1), 0o600)
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.expect("an altered original", s.pool.Verify(directory), "forwards.csv", "monday", "-proven:")
+}
+
+// Somebody who could read the original only for a while after the forward gets it too, and circles end.
+func TestOriginalsByEarlierRights(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	members := func(names string) { s.pool.Admin().Must(`PATCH /rooms/Research {"members":{"set":%s}}`, names) }
+	members(`["ann","bob","cat"]`)
+	members(`["ann","bob"]`)
+	first := s.post("bob", s.research, "falcon")
+	second := s.post("bob", s.research, "osprey "+linkTo(s.research, first))
+	s.browsers["bob"].Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"heron %s"}`,
+		s.research, first, linkTo(s.research, second))
+	s.post("bob", s.sales, "look "+linkTo(s.research, second))
+	s.expect("before Cat can read them", s.export("--user", "cat"), "look", "-osprey", "-falcon")
+	members(`["ann","bob","cat"]`)
+	members(`["ann","bob"]`)
+	s.expect("after Cat could read them", s.export("--user", "cat"), "osprey", "falcon", "heron")
+	s.expect("the readers of an original", s.pool.Admin().Must("GET /rooms/Research/readers?id=%d", first), "admin:")
 }
 
 // expectReviews checks the review of Bob's forward, without and with a barrier between the reviewer and Ann.

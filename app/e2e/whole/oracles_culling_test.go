@@ -90,6 +90,7 @@ func searchCulledExports(w *world, complain complaint) {
 			case len(leaked) == 0:
 			case m == withheld:
 				complain("an export has a word of a message that it withholds", "%v, with %v", leaked, query)
+			case w.isForwarded(m): // the export can show it with a forward
 			case listed[fmt.Sprint(m.room.id, "/", m.id)] || byTerms && !w.isOrWasForwardedIn(hit, m.room):
 				complain("an export has a word of a message that it only lists", "%v, with %v", leaked, query)
 			}

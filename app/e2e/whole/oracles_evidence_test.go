@@ -44,6 +44,7 @@ func compareExportsWithShown(w *world, complain complaint) {
 					"%s got %s by %s", p, lacking, p.shown[lacking])
 			}
 		}
+		w.compareOriginals(p, exported, stored, complain)
 		searched := w.officer().Must("GET /messages?filter=%s&with_rooms=true&user_uri=%s", commonWord, p.name)
 		if extra := w.wordsOfOwnTexts(searched).without(exported); len(extra) > 0 {
 			complain("a person's export lacks what the compliance search finds for them", "%s: %v", p, extra)

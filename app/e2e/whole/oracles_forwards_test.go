@@ -114,6 +114,22 @@ func (w *world) withoutForwards(words wordSet) wordSet {
 	return words
 }
 
+// isForwarded reports whether somebody who could read a message has forwarded it.
+func (w *world) isForwarded(m *message) bool {
+	return slices.ContainsFunc(w.forwardings, func(f *forwarding) bool { return f.original == m && f.couldRead })
+}
+
+// compareOriginals checks that a person's export has the original of each forward in it, if they see that original.
+func (w *world) compareOriginals(p *person, exported, stored wordSet, complain complaint) {
+	for _, f := range w.forwardings {
+		text := f.original.versions[0]
+		isOwed := f.couldRead && exported[f.forward.versions[0]] && stored[text] && w.mayRead(p, text.room)
+		if isOwed && !exported[text] && !w.isUpgrading() {
+			complain("a person's export lacks the original of a forward", "%s: %s", p, text)
+		}
+	}
+}
+
 // isOrWasForwardedIn reports whether a room has a message or a forward of it.
 func (w *world) isOrWasForwardedIn(m *message, r *room) bool {
 	isThere := func(f *forwarding) bool { return f.original == m && f.forward.room == r }

@@ -75,7 +75,6 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err := c.CatchUp(ctx, p.Log, event.Offset(size)); err != nil {
 		return lacks, err
 	}
-	q.SetLimits(c.Limits())
 	messages := p.messagesOf(c, &q)
 	messages.inScope = c.ScopeTest()
 	chosen, err := p.cull(ctx, messages, &q, last)
@@ -100,6 +99,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
 	out.Files, out.Index, out.Plan, c.Spool = p.Shared, index, chosen.Plan, p.Spool
+	out.Originals = messages.originals
 	for _, group := range q.Groups {
 		out.Groups = append(out.Groups, proof.CaseGroup(group))
 	}

@@ -16,17 +16,25 @@ import (
 	"parley/projections/chat/named"
 )
 
-// cull chooses which of the messages up to the event last an export produces, lists and withholds. Its refusals and
-// warnings reveal what messages say, so the request must be recorded even if it fails.
+// cull chooses which of the messages up to the event last an export produces, lists and withholds, and which originals
+// it shows with them. Its refusals and warnings reveal what messages say, so the request must be recorded even if it
+// fails.
 func (p *Prover) cull(
 	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
 ) (chosen choose.Result, err error) {
+	if messages.originals, err = p.findOriginals(ctx, messages, last); err != nil {
+		return chosen, err
+	}
+	q.SetLimits(messages.originals.widen(messages.Limits()))
 	warnOfNeedlessWithholding(messages, q)
 	if !q.Culls() && len(q.Marked) == 0 {
 		return chosen, nil
 	}
 	chosen, err = p.plan(ctx, messages, q, last)
 	if err != nil {
+		return chosen, err
+	}
+	if err := messages.originals.leaveOutWithheld(p.Log, &chosen); err != nil {
 		return chosen, err
 	}
 	warnOfMarks(p.Views.State(), q, &chosen)
@@ -56,7 +64,7 @@ func (p *Prover) plan(
 	}
 	state := p.Views.State()
 	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
-	forwards := newForwardHits(state, log, q.Terms, request.Withhold)
+	forwards := newForwardHits(log, q.Terms, request.Withhold)
 	if q.Filter != "" {
 		request.IsHit, request.Unread = forwards.isHit, unreadFilesOf(q.Terms)
 		request.Replacements, err = log.replacements()

@@ -20,6 +20,8 @@ type caseMessages struct {
 	period     event.Period
 	// inScope, unless nil, is the exact test of a case that is about to be written. It replaces selects in each.
 	inScope func(*event.Envelope) bool
+	// originals are those of its forwards. Prover.cull sets them.
+	originals originals
 }
 
 func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery) *caseMessages {

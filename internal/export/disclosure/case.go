@@ -17,6 +17,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/export/forwarded"
 	"parley/internal/export/guestlist"
 	"parley/internal/export/mentioned"
 	"parley/internal/export/rsmf"
@@ -40,6 +41,8 @@ type Case struct {
 	Now           *chat.State // has all events of the case
 	Groups        []proof.CaseGroup
 	EarlierOwners []proof.EarlierOwner
+	// Originals has the messages to show with a version of a forward, by the offset of that version.
+	Originals map[event.Offset][]event.Original
 
 	// Index lets a case of only the selected events prove that they are all. Its marker is after Last, and the
 	// checkpoint has its commit. Other cases need none.
@@ -134,7 +137,8 @@ type writing struct {
 	signed  map[string]hash.Hash          // of the files
 	removed map[event.FileID]event.Offset // shared files, with their removals
 	shared  map[event.FileID]bool
-	linked  []event.Envelope // uploads that are not selected, of files that selected messages have
+	copied  map[event.FileID]bool // that are in proof.SharedDir, or would be unless they were removed
+	linked  []event.Envelope      // uploads that are not selected, of files that selected messages have
 	names   pageNames
 
 	lists *listWriter // of a case with a plan
@@ -142,6 +146,8 @@ type writing struct {
 	keepSealed func(*event.Envelope, *chat.Room) error
 
 	mentioned mentioned.Names
+	annex     forwarded.Annex
+	hasLinks  map[event.Offset]bool // the messages in annex.Links
 
 	guests       guestlist.List
 	activeGuests guestlist.List // who have caused selected events other than messages
@@ -163,6 +169,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		about: proof.Case{Rooms: c.Rooms, People: c.People, During: c.During,
 			Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
+	w.copied, w.hasLinks = map[event.FileID]bool{}, map[event.Offset]bool{}
 	w.about.WithoutMatches, w.about.Narrowing = asked.WithoutMatches, narrowingOf(&asked)
 	w.withoutQueries = asked.WithoutAdministration
 	if c.WithPage {
@@ -194,6 +201,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	made, err := write(ctx)
 	if err == nil {
 		err = w.writeGuests()
+	}
+	if err == nil {
+		err = w.writeForwards(ctx, made)
 	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()
@@ -283,7 +293,8 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		if err := w.lists.addUnread(cut, &e); err != nil {
 			return err
 		}
-		w.learnMentions(cut, &e)
+		addMentions(&w.mentioned, cut.State, &e)
+		w.learnLinks(&e)
 		w.learnGuests(cut, &e)
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
@@ -315,58 +326,6 @@ func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
 		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored,
 		Hidden: w.about.Hidden}
-}
-
-// contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded
-// these, or at another time.
-func (w *writing) contents(e *event.Envelope) error {
-	if f, ok := e.Event.(*event.FileUploaded); ok {
-		return w.share(f)
-	}
-	for _, id := range contents.Linked(e) {
-		if w.shared[id] {
-			continue
-		}
-		o, err := w.Uploaded(id)
-		if err != nil {
-			return err
-		}
-		if o == 0 || o > event.Offset(w.Size) {
-			continue
-		}
-		run, err := w.Read(o, 1)
-		if err != nil {
-			return fmt.Errorf("read event %d: %w", o, err)
-		}
-		if f, ok := run[0].Event.(*event.FileUploaded); ok && run[0].Room == e.Room {
-			if compliance.HasContents(&w.Settings) {
-				w.linked = append(w.linked, run[0])
-			}
-			if err := w.share(f); err != nil {
-				return err
-			}
-		} else if ok {
-			w.elsewhere[id] = true
-		}
-	}
-	return nil
-}
-
-func (w *writing) share(f *event.FileUploaded) error {
-	if w.shared[f.File] {
-		return nil
-	}
-	w.shared[f.File] = true
-	if !compliance.HasContents(&w.Settings) { // only the records have it
-		return nil
-	}
-	to := w.file(proof.SharedDir + "/" + f.File.Name(f.Extension))
-	removed, err := w.Shared(f, to)
-	if err != nil || removed != 0 {
-		w.removed[f.File] = removed
-		return err
-	}
-	return to.end()
 }
 
 // complete writes a case with the stored bytes of all events of its time.

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/compliance"
+	"parley/internal/export/mentioned"
 	"parley/internal/text/spans"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
-// learnMentions notes whom the present event of a cut mentions. e must have only the text that the files show.
-func (w *writing) learnMentions(cut compliance.Cut, e *event.Envelope) {
+// addMentions notes whom an event mentions, by the accounts of a state. e must have only the text that the files show.
+func addMentions(names *mentioned.Names, state func() *chat.State, e *event.Envelope) {
 	message, _ := event.MessageOf(e)
 	if !strings.ContainsAny(message.Text, spans.AtSigns) {
 		return
@@ -18,7 +19,7 @@ func (w *writing) learnMentions(cut compliance.Cut, e *event.Envelope) {
 	if imported, ok := e.Event.(*event.MessageImported); ok && imported.ByAdmin { // a replacement mentions nobody
 		return
 	}
-	then := cut.State()
+	then := state()
 	for _, span := range then.Spans(message.Text, message.By, e.Offset) {
 		if span.Type != spans.Mention {
 			continue
@@ -27,7 +28,7 @@ func (w *writing) learnMentions(cut compliance.Cut, e *event.Envelope) {
 		account, _ := then.User(person)
 		_, atSign := utf8.DecodeRuneInString(span.Text)
 		if name := account.Info.DisplayName; name != "" && !strings.EqualFold(name, span.Text[atSign:]) {
-			w.mentioned.Add(e.Offset, span.Text, person, name)
+			names.Add(e.Offset, span.Text, person, name)
 		}
 	}
 }

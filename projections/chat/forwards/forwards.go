@@ -124,6 +124,11 @@ func (t *Table) index(l *Link) {
 	}
 }
 
+// Links yields all links, by their forwards.
+func (t *Table) Links() iter.Seq[*Link] {
+	return func(yield func(*Link) bool) { t.links.Scan(yield) }
+}
+
 // LinksOf returns the links of one version of a message. The original of a link may have no versions.
 func (t *Table) LinksOf(room event.RoomID, id uint64) []*Link {
 	like := &Link{Room: room}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/forwarded"
 	"parley/internal/export/mentioned"
 	"parley/log/event"
 )
@@ -54,6 +55,7 @@ type Book struct {
 	taken    namesakes
 	held     int
 	omitted  map[roomKey]*omissions
+	forwards *forwarded.Index // may be nil
 
 	format     string
 	authors    []event.Tenures           // of Format2

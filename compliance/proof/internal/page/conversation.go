@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/mentioned"
 	"parley/log/event"
 )
 
@@ -96,7 +97,7 @@ func (b *Book) entry(s *sheet, r *room, x *entry) {
 		class += " old"
 	}
 	s.line(`<div class="%s" id="m%d">%s<div><p>%s%s <small>message %d · event %d</small></p>%s</div></div>`,
-		class, m.ID, at, who, b.tags(r, x), m.ID, x.offset, b.body(x))
+		class, m.ID, at, who, b.tags(r, x), m.ID, x.offset, b.body(x, b.Mentioned)+b.originals(x.offset))
 }
 
 // deeds has words for the acts. Any other is shown by its name in the records.
@@ -184,8 +185,8 @@ func (b *Book) refer(r *room, id, from uint64) html {
 	return markup("message %d, which is not in this %s", id, b.noun())
 }
 
-// body draws what a message says.
-func (b *Book) body(x *entry) html {
+// body draws what a message says. names may be nil.
+func (b *Book) body(x *entry, names *mentioned.Names) html {
 	var out []html
 	add := func(format html, args ...any) { out = append(out, markup(format, args...)) }
 	m, files := x.message, x.files
@@ -195,7 +196,7 @@ func (b *Book) body(x *entry) html {
 	if m.Text != "" {
 		add(`<p class="text" dir="auto">%s</p>`, escape(m.Text, true))
 	}
-	for _, person := range b.Mentioned.In(x.offset, m.Text) {
+	for _, person := range names.In(x.offset, m.Text) {
 		add(`<p class="fields">%s is %s</p>`, own(person.Mention), own(person.Name))
 	}
 	if x.Erased && !m.Replaces.Withdrawn {

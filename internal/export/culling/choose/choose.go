@@ -66,6 +66,9 @@ type Result struct {
 	Produces bool          // the terms or Request.Produce select a message, even if it is then withheld
 	Outside  []Ref         // of the request: none of their versions is in the scope
 	Quoting  []Ref         // are withheld because they have words or files of a withheld message
+
+	// Withholds reports whether a message is withheld, or would be if it were in the scope. It is nil if none can be.
+	Withholds func(*event.Envelope) (bool, error)
 }
 
 // version is a message of the scope.
@@ -144,7 +147,19 @@ func Plan(log Log, request Request) (Result, error) {
 		c.Result.Plan = plan
 	}
 	c.findOutside()
+	if len(c.Withhold) > 0 {
+		c.Withholds = c.withholds
+	}
 	return c.Result, nil
+}
+
+func (c *chooser) withholds(e *event.Envelope) (bool, error) {
+	m, _ := event.MessageOf(e)
+	if c.room(e.Room).reasons[m.ID] != "" {
+		return true, nil
+	}
+	_, reason, err := c.withheld.reasonFor(e)
+	return reason != "", err
 }
 
 func (c *chooser) room(id event.RoomID) *room {

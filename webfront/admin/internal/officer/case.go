@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -158,11 +159,11 @@ func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover,
 
 // caseExport records the export of a case.
 type caseExport struct {
-	api           *API
-	request       *http.Request
-	query         *adminapi.CaseQuery
-	conversations int          // in the last record
-	requested     event.Offset // the record of the request, if the export has a later one of its own
+	api       *API
+	request   *http.Request
+	query     *adminapi.CaseQuery
+	recorded  event.Disclosure // the limits in the last record
+	requested event.Offset     // the record of the request, if the export has a later one of its own
 }
 
 // begin records the export.
@@ -199,7 +200,7 @@ func (x *caseExport) record() error {
 	scope.Messages, scope.Details, scope.SearchWords = true, true, true
 	scope.Files = x.query.Options["files"] != "false" ||
 		x.query.Options[adminapi.OptionParticipants] == adminapi.ByRecipients
-	x.conversations = len(scope.Conversations)
+	x.recorded = *x.query.Limits
 	return x.api.RecordRead(x.withoutTerms(), scope)
 }
 
@@ -207,7 +208,8 @@ func (x *caseExport) record() error {
 // cover that end.
 func (x *caseExport) showing(write func(name string, piece []byte) error) func(string, []byte) error {
 	cover := sync.OnceValue(func() error {
-		hasGrown := len(x.query.Limits.Conversations) > x.conversations // one of the people has just got into a room
+		// One of the people has just got into a room, or the export has the originals of forwards.
+		hasGrown := !reflect.DeepEqual(*x.query.Limits, x.recorded)
 		if hasGrown || x.requested != 0 {
 			if err := x.record(); err != nil {
 				return err
