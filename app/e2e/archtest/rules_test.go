@@ -24,7 +24,7 @@ var ruleTables = map[string][]string{
 	"rules of rooms":       {"R", "Administrators"},
 	"rules of corrections": {"Edits and deletions", "Forbidding corrections", "Files of corrected messages"},
 
-	"rules of replies, reactions and pins": {"Replies", "Reactions", "Pins", "Refused reactions and pins"},
+	"rules of replies, reactions and pins": {"Replies", "Forwards", "Reactions", "Pins", "Refused reactions and pins"},
 	"rules of direct conversations": {"Category of a conversation", "Beginning a conversation",
 		"Name of a conversation", "Notes to oneself", "Changing a conversation"},
 

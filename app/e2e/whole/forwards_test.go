@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -137,9 +138,13 @@ func TestForwards(t *testing.T) {
 	s.expectKept("the original after a restart", original, true)
 	copied := &forwardScene{t: t, pool: s.pool.Another(t)}
 	copied.pool.MustRun("data", "import", exportData(t, s.pool), "--force")
-	pooltest.Until(t, "the forward in the imported copy", func() bool {
+	isFound := pooltest.Within(10*time.Second, func() bool {
 		return strings.Contains(copied.pool.Admin().Must("GET /messages?filter=falcon&room=Sales").Text, "clients")
 	})
+	if !isFound {
+		t.Errorf("the imported copy does not find the forward: %v", copied.pool.Events(1))
+		t.Log(copied.pool.Admin().Must("GET /messages?filter=falcon").Text, copied.pool.Nodes[0].ServerLog())
+	}
 }
 
 // export returns all bytes of an export that the verifier accepts.
