@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -138,13 +137,9 @@ func TestForwards(t *testing.T) {
 	s.expectKept("the original after a restart", original, true)
 	copied := &forwardScene{t: t, pool: s.pool.Another(t)}
 	copied.pool.MustRun("data", "import", exportData(t, s.pool), "--force")
-	isFound := pooltest.Within(10*time.Second, func() bool {
+	pooltest.Until(t, "the forward in the imported copy", func() bool { // `user erase` has hidden its original
 		return strings.Contains(copied.pool.Admin().Must("GET /messages?filter=falcon&room=Sales").Text, "clients")
 	})
-	if !isFound {
-		t.Errorf("the imported copy does not find the forward: %v", copied.pool.Events(1))
-		t.Log(copied.pool.Admin().Must("GET /messages?filter=falcon").Text, copied.pool.Nodes[0].ServerLog())
-	}
 }
 
 // export returns all bytes of an export that the verifier accepts.

@@ -105,7 +105,7 @@ func (f Finder) scan(ctx context.Context, pool Pool, first, last event.Offset) e
 }
 
 // record looks up the originals of some forwards, and submits them until no removal comes between. hiddenAt is nil if
-// it is unknown when messages were hidden. Then no hidden message is a new original.
+// it is unknown when messages were hidden. Then a hidden message is a new original only of an imported forward.
 func (f Finder) record(ctx context.Context, pool Pool, list []event.Forward, scanned event.Offset,
 	hiddenAt map[event.Offset]event.Offset,
 ) error {
@@ -183,7 +183,10 @@ func (l *lookup) wasShown(forward *event.Forward, hiddenAt map[event.Offset]even
 	if l.withdrawnAt != 0 && l.withdrawnAt <= forward.Message.At {
 		return false
 	}
-	if !forward.Imported && l.offset > forward.Message.Offset {
+	if forward.Imported { // an export file does not say when a message was hidden
+		return true
+	}
+	if l.offset > forward.Message.Offset {
 		return false
 	}
 	at := hiddenAt[l.offset]
