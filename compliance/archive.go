@@ -141,7 +141,8 @@ var ErrNothing = errors.New("nothing to write")
 
 // Put writes the one file of a cut and makes it durable. An existing file with the same content is fine; with other
 // content it is ErrDiffers and stays as it is. After an error there is either no new file or the complete one. If write
-// returns ErrNothing there is no file, and the receipt is zero.
+// returns ErrNothing there is no file, and the receipt is zero. If the file needs a Salt and has none, a list follows,
+// as in PutAll.
 func (a *Archive) Put(ctx context.Context, cut Cut, ext string, write func(io.Writer) error) (Receipt, error) {
 	name := cut.FileName(ext)
 	err := a.prepare(cut.Feed)
@@ -154,6 +155,9 @@ func (a *Archive) Put(ctx context.Context, cut Cut, ext string, write func(io.Wr
 	}
 	if err == nil && !r.Empty() {
 		err = a.fs.SyncDir(a.dir)
+	}
+	if err == nil && !r.Empty() && cut.appendSaltLine(nil) != nil {
+		r, err = a.putList(ctx, cut, r.AppendListed(nil), r.Bytes)
 	}
 	if err != nil {
 		return Receipt{}, fmt.Errorf("the file %s in %s: %w", name, a.dir, err)
@@ -226,24 +230,31 @@ func (a *Archive) putAll(ctx context.Context, cut Cut, outputs []Output) (Receip
 		return Receipt{}, err
 	}
 	var list []byte
+	var listed uint64
 	for _, o := range outputs {
 		r, err := a.put(ctx, o.Name, o.Write)
 		if err != nil {
 			return Receipt{}, fmt.Errorf("%s: %w", o.Name, err)
 		}
-		list = r.AppendListed(list)
+		list, listed = r.AppendListed(list), listed+r.Bytes
 	}
 	// After a crash before this there is no list, so the cut is not delivered yet.
 	if err := a.fs.SyncDir(a.dir); err != nil {
 		return Receipt{}, err
 	}
+	return a.putList(ctx, cut, list, listed)
+}
+
+// putList writes the list of a cut's files, which are durable and have listed bytes.
+func (a *Archive) putList(ctx context.Context, cut Cut, list []byte, listed uint64) (Receipt, error) {
 	r, err := a.put(ctx, cut.FileName(ListExt), func(w io.Writer) error {
-		_, err := w.Write(list)
+		_, err := w.Write(cut.appendSaltLine(list))
 		return err
 	})
 	if err != nil {
 		return Receipt{}, err
 	}
+	r.Listed = listed
 	return r, a.fs.SyncDir(a.dir)
 }
 
@@ -289,7 +300,7 @@ func (a *Archive) fits(cut Cut, outputs []Output) error {
 		}
 		list = r.AppendListed(list)
 	}
-	return same(Receipt{Name: names[0], SHA256: sha256.Sum256(list)})
+	return same(Receipt{Name: names[0], SHA256: sha256.Sum256(cut.appendSaltLine(list))})
 }
 
 // sum returns the SHA-256 of a file.

@@ -70,7 +70,9 @@ func tidy(a Adapter, feed string, nodes []event.NodeID) error {
 type Receipt struct {
 	Name   string // of the file, without a directory
 	Bytes  uint64
-	SHA256 [sha256.Size]byte
+	SHA256 [sha256.Size]byte // zero: it is not recorded
+	// Listed is the size of the files that Name lists, if it is a list.
+	Listed uint64
 	// Exceptions says what the target did not take as it is; nil: nothing.
 	Exceptions *Exceptions
 	// Lock says where the delivery is, if the target is a locked bucket.
@@ -102,6 +104,8 @@ type Cut struct {
 	limit    uint64
 	whole    bool
 	previous string
+	salted   bool
+	listSalt *Salt // see WithSaltInList
 
 	exportedUpTo event.Offset   // in a case: the last event of its checkpoint
 	traced       bool           // it was delivered, and is read for its proof
@@ -194,6 +198,8 @@ type cursor struct {
 
 	shared *chat.State // takes the place of an equal state at its offset, to save memory; may be nil
 
+	salt Salt // of all events that the run has yielded
+
 	source       Source
 	audiences    recipients.Audiences
 	accounts     []event.Principal // see Cut.ChangedAccounts
@@ -272,6 +278,8 @@ type Place struct {
 	Category    string // its name
 	Type        event.RoomType
 	Privacy     event.Privacy
+
+	revision event.Offset // of the event with Description; 0: it is the present one
 }
 
 // Place finds a room in the state before the present event.
@@ -280,7 +288,9 @@ func (c Cut) Place(id event.RoomID) Place {
 	if c.dir.log.erases(r.Revision) { // the state may be from a node that had not erased it yet
 		r.Info.Description = ""
 	}
-	return c.PlaceWith(id, &r.Info)
+	place := c.PlaceWith(id, &r.Info)
+	place.revision = r.Revision
+	return place
 }
 
 // PlaceWith is Place for a room with other data, such as one that the present event creates.
@@ -362,6 +372,9 @@ func (c Cut) run(
 					yield(event.Envelope{}, err)
 					return
 				}
+			}
+			if selected && !sealed {
+				c.dir.salt.Add(ShownSalt(&e))
 			}
 			if selected && !sealed && !yield(c.filter.shown(e), nil) {
 				return

@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"iter"
@@ -53,6 +54,7 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		return err
 	}
 	cut.previous, cut.Timeline = fd.Last.Name, state.Timeline() // a new timeline drops the open cut
+	cut.salted = fd.CutSalted
 	cut.dir.shared = f.sharedState()
 	if fd.Configured() {
 		cut.current = &feedOwnership{feed: f, epoch: epoch}
@@ -84,8 +86,12 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	}
 	f.src.rest() // for the time that it wrote at the end
 	receipt := event.FeedReceipt{Feed: f.cfg.Name, Epoch: epoch, First: first, Last: last, Name: r.Name, Bytes: r.Bytes, Lock: r.Lock}
-	if !r.Empty() {
+	if !r.Empty() && r.SHA256 != [sha256.Size]byte{} {
 		receipt.SHA256 = r.SHA256[:]
+	}
+	if cut.salted && !r.Empty() {
+		const unit = 1 << 10 // a salt in the list does not blur the size of the listed files
+		receipt.Salted, receipt.ListedBytes = true, (r.Listed+unit-1)/unit*unit
 	}
 	if x := r.Exceptions; x != nil {
 		receipt.Limit, receipt.Refused = x.Limit, x.Refused

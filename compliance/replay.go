@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"strings"
 
 	"parley/internal/past/logreplay"
 	"parley/log/event"
@@ -29,12 +30,52 @@ type Replayed struct {
 // names, or the log, the adapter or the configuration has changed.
 var ErrReplay = errors.New("the events were written again, but not with the same bytes as at first")
 
+// erasedSince is an ErrReplay for a delivery that has lost a text or a shared file.
+type erasedSince struct{ error }
+
+func (e erasedSince) Unwrap() error { return e.error }
+
+// Skipped is the ErrReplay of a replay that has written all deliveries but those that have lost texts or shared files.
+type Skipped struct {
+	Feed   string
+	Ranges event.OffsetRanges // the events of the skipped deliveries
+	Count  int                // of these deliveries
+	first  error
+}
+
+// Error implements error.
+func (s *Skipped) Error() string {
+	const mostNamed = 10
+	var named []string
+	for _, r := range s.Ranges[:min(len(s.Ranges), mostNamed)] {
+		named = append(named, fmt.Sprintf("%d to %d", r.First, r.Last))
+	}
+	if len(s.Ranges) > mostNamed {
+		named = append(named, fmt.Sprintf("more up to %d", s.Ranges[len(s.Ranges)-1].Last))
+	}
+	return fmt.Sprintf("deliveries of feed %s that cannot be written again, so that only the archive and its backups "+
+		"have them: %d, with the events %s. In the first one, %v", s.Feed, s.Count, strings.Join(named, ", "), s.first)
+}
+
+// Unwrap returns why the first delivery was skipped.
+func (s *Skipped) Unwrap() error { return s.first }
+
+func (s *Skipped) add(r *event.FeedReceipt, why error) {
+	if n := len(s.Ranges); n > 0 && s.Ranges[n-1].Last+1 == r.First {
+		s.Ranges[n-1].Last = r.Last
+	} else {
+		s.Ranges = append(s.Ranges, event.OffsetRange{First: r.First, Last: r.Last})
+	}
+	s.Count, s.first = s.Count+1, cmp.Or(s.first, why)
+}
+
 // ErrNoReplay says that a feed's adapter does not support replays.
 var ErrNoReplay = errors.New("this adapter cannot write again what it has delivered")
 
 // Replay writes again, in memory, what a feed has delivered of the events from..to: all cuts that overlap with them,
 // complete and in order. make returns the adapter for a cut's configuration that writes to fs. Each result is compared
-// with the receipt before each is called; a difference is ErrReplay.
+// with the receipt before each is called; a difference is ErrReplay. After an erasure the replay continues with the
+// next cut, and ends with a *Skipped.
 //
 // The copies of shared files that a feed makes with the option files are not written again.
 //
@@ -81,6 +122,14 @@ type replay struct {
 }
 
 func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) error {
+	skipped := &Skipped{Feed: p.feed}
+	if err := p.deliveries(ctx, src, each, skipped); err != nil || skipped.Count == 0 {
+		return err
+	}
+	return skipped
+}
+
+func (p replay) deliveries(ctx context.Context, src Source, each func(Replayed) error, skipped *Skipped) error {
 	feed, from, to, base := p.feed, p.from, p.to, p.base
 	// Read the log once for the receipts, which come after their ranges, while the state follows cut by cut.
 	at := chat.NewStateToRead() // for the configuration of the feed when each cut was made
@@ -131,6 +180,10 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 			}
 			p.timeline = at.Timeline()
 			again, next, err := p.inAnyForm(ctx, asDelivered, state, &fd, r)
+			if errors.As(err, new(erasedSince)) {
+				skipped.add(r, err)
+				continue
+			}
 			if err != nil {
 				return fmt.Errorf("cannot write the events %d to %d of feed %s again: %w", r.First, r.Last, feed, err)
 			}
@@ -180,7 +233,7 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	if err != nil {
 		return Replayed{}, nil, err
 	}
-	cut.form, cut.limit, cut.Timeline = form, r.Limit, p.timeline
+	cut.form, cut.limit, cut.Timeline, cut.salted = form, r.Limit, p.timeline, r.Salted
 	since := event.Offset(0) // the first text that was erased after the delivery
 	isRefused, refusedAreWhole := inRefusedMail(r), true
 	got, err := a.Deliver(ctx, cut, func(yield func(event.Envelope, error) bool) {
@@ -214,14 +267,17 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 		return out, cut.dir.state, err
 	}
 	if !cut.dir.ended || !same {
-		why := ErrReplay
-		if since != 0 {
-			why = fmt.Errorf("%w, perhaps because the text of event %d was erased since", ErrReplay, since)
-		} else if len(cut.dir.missing) > 0 {
+		switch {
+		case since != 0:
+			err = erasedSince{fmt.Errorf("%w, because the text of event %d was erased since", ErrReplay, since)}
+		case len(cut.dir.missing) > 0:
 			file := cut.dir.missing[0].Event.(*event.FileUploaded).File
-			why = fmt.Errorf("%w, perhaps because the shared file %s was removed since", ErrReplay, file)
+			err = erasedSince{fmt.Errorf("%w, because the shared file %s was removed since", ErrReplay, file)}
+		default:
+			err = fmt.Errorf("%w: this is %q with %d bytes, and the receipt has %q with %d",
+				ErrReplay, got.Name, got.Bytes, r.Name, r.Bytes)
 		}
-		return Replayed{}, nil, fmt.Errorf("%w: this is %q with %d bytes, and the receipt has %q with %d", why, got.Name, got.Bytes, r.Name, r.Bytes)
+		return Replayed{}, nil, err
 	}
 	out.Receipt = got
 	return out, cut.dir.state, nil

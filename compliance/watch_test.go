@@ -110,7 +110,8 @@ func TestWatch(t *testing.T) {
 
 	// A file of a cut that was never made, and an altered copy of a file that users share.
 	l.Add(event.Draft{Event: &event.FeedCut{Feed: "arc", First: 10, Last: 12}})
-	shared := event.FileUploaded{File: "0aa0a000-0000-4000-8000-0000000000f1", Extension: "txt", SHA256: write("other", "shared")}
+	shared := event.FileUploaded{File: "0aa0a000-0000-4000-8000-0000000000f1", Extension: "txt",
+		SHA256: write(".other", "shared")}
 	l.Add(event.Draft{Event: &shared})
 	if err := os.Mkdir(filepath.Join(dir, compliance.ContentsDir), 0o700); err != nil {
 		t.Fatal(err)

@@ -92,18 +92,20 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if err != nil || len(all) == 0 {
 		return compliance.Receipt{}, err
 	}
-	return a.archive.Put(ctx, cut, "xml", func(w io.Writer) error {
+	return a.archive.Put(ctx, cut.WithSaltInFiles(), "xml", func(w io.Writer) error {
 		if _, err := io.WriteString(w, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<FileDump xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\">\n"); err != nil {
 			return err
 		}
 		var b []byte
+		var salt compliance.Salt
 		for _, c := range all {
+			c.AddSalts(&salt)
 			b = a.conversation(b[:0], cut, c)
 			if _, err := w.Write(b); err != nil {
 				return err
 			}
 		}
-		_, err := io.WriteString(w, "</FileDump>\n")
+		_, err := io.WriteString(w, "</FileDump>\n"+render.SaltComment(cut, salt))
 		return err
 	})
 }

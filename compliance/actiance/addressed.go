@@ -61,7 +61,7 @@ func activityRecord(cut compliance.Cut, acts []journal.Activity) *render.Convers
 		People:  map[event.Principal]*compliance.Person{pool.Principal: &pool}}
 	for _, a := range acts {
 		text := fmt.Sprintf("%s in %s (%s): %s", a.By.Address(), a.RoomName, a.RoomURI, a.Words())
-		act := render.Act{At: a.At, By: pool.Principal, Text: text}
+		act := render.Act{At: a.At, By: pool.Principal, Text: text, Salt: a.Salt}
 		out.Acts = append(out.Acts, render.Done{Act: act, Person: &pool})
 	}
 	return out

@@ -88,9 +88,12 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if cut.Whole() {
 		header = CaseHeader
 	}
+	var salt compliance.Salt
+	cut = cut.WithSaltInList(&salt) // another column would break the programs that load the files into tables
 	return a.archive.Stream(ctx, cut, "csv", header, run, func(b []byte, e event.Envelope) ([]byte, error) {
 		whole, none := render.Act{At: e.At, Offset: e.Offset, Room: e.Room, By: e.By}, true
 		err := render.Acts(cut, e, func(x render.Act) {
+			salt.Add(x.Salt)
 			none = x.OfRoom() || x.What == render.RoomText
 			if none { // the event has more than that
 				whole = x

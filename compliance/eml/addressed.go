@@ -58,6 +58,7 @@ func (f Format) addressedDrafts(
 func conversationMail(common draft, c *journal.Conversation) *addressed {
 	m := &addressed{draft: common, name: c.Name, subject: c.Place.Name}
 	m.talk, m.text = &c.Conversation, conversationText(c, common.cut.Full())
+	c.AddSalts(&m.salt)
 	to := c.Participants
 	if len(to) > maxListed { // the text has them all
 		to = nil
@@ -83,6 +84,7 @@ func activityMail(common draft, acts []journal.Activity) *addressed {
 	first, last := acts[0].Done, acts[0].Done
 	for i := range acts {
 		a := &acts[i]
+		m.salt.Add(a.Salt)
 		first.At, last.At = min(first.At, a.At), max(last.At, a.At)
 		m.text = fmt.Appendf(m.text, "[%s] %s <%s> in %s (%s): %s\r\n", a.At, oneLine(a.Person.DisplayName),
 			oneLine(a.By.Address()), oneLine(a.RoomName), a.RoomURI, oneLine(a.Words()))

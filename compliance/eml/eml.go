@@ -106,7 +106,7 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	for _, m := range messages(drafts, cut.Limit()) {
 		out = append(out, compliance.Output{Name: m.name, Write: func(w io.Writer) error { return m.write(ctx, w) }})
 	}
-	return a.archive.PutAll(ctx, cut, out)
+	return a.archive.PutAll(ctx, cut.WithSaltInFiles(), out)
 }
 
 // unsplit is a mail before its target's limit is known.
@@ -124,6 +124,7 @@ type draft struct {
 	talk         *render.Conversation
 	domain, pool string
 	text         []byte // the transcript
+	salt         compliance.Salt
 }
 
 // messages returns the messages to send. One that is longer than limit bytes (0: any length) is split.
@@ -182,7 +183,10 @@ func (f Format) drafts(
 		return nil, err
 	}
 	for _, c := range all {
-		out = append(out, &draft{f, cut, c, cut.State().Domain(), poolAddress(cut), body(c, cut.Full())})
+		d := &draft{format: f, cut: cut, talk: c, domain: cut.State().Domain(), pool: poolAddress(cut)}
+		d.text = body(c, cut.Full())
+		c.AddSalts(&d.salt)
+		out = append(out, d)
 	}
 	return out, nil
 }
@@ -243,6 +247,9 @@ func (d *draft) description(cut compliance.Cut, title string, part, parts int) s
 		header("X-Parley-Part", fmt.Sprintf("%d/%d", part, parts))
 	}
 	header("X-Parley-Range", fmt.Sprintf("%d-%d", cut.First, cut.Last))
+	if salt := cut.SaltText(d.salt); salt != "" {
+		header("X-Parley-Salt", salt)
+	}
 	return b.String()
 }
 

@@ -170,6 +170,7 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 	}
 	all := messages(drafts, a.sent.limit)
 	var list []byte
+	var listed uint64
 	var x compliance.Exceptions
 	if len(all) > len(drafts) {
 		x.Limit = a.sent.limit
@@ -180,11 +181,13 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 			return compliance.Receipt{}, err
 		}
 		list = compliance.Receipt{Name: m.name, SHA256: [sha256.Size]byte(hash.Sum(nil))}.AppendListed(list)
+		listed += m.size()
 		if why, ok := a.sent.refused[m.name]; ok {
 			x.Refused = append(x.Refused, event.RefusedFile{Name: m.name, Reason: why})
 		}
 	}
 	r := compliance.Receipt{Name: cut.FileName(compliance.ListExt), Bytes: uint64(len(list)), SHA256: sha256.Sum256(list)}
+	r.Listed = listed
 	if x.Limit != 0 || x.Refused != nil {
 		r.Exceptions = &x
 	}

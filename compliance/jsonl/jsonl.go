@@ -36,6 +36,7 @@ func (a *Adapter) Tidy(feed string, nodes []event.NodeID) error { return a.archi
 
 // Deliver implements compliance.Adapter. It writes while it reads, so its memory does not depend on the cut.
 func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
+	cut = cut.WithSaltInFiles()
 	return a.archive.Stream(ctx, cut, "jsonl", "", run, func(b []byte, e event.Envelope) ([]byte, error) {
 		return render.AppendLine(b, cut, e)
 	})

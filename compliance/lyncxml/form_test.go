@@ -25,7 +25,7 @@ func TestWideID(t *testing.T) {
 		break
 	}
 	var out strings.Builder
-	if err := write(&out, d.order); err != nil {
+	if err := write(&out, d.order, ""); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(out.String(), ` id="18446744073709551615"`) {
@@ -67,7 +67,7 @@ func TestFailedWrite(t *testing.T) {
 	page := make([]byte, pageSize)
 	rooms := []*conversation{{room: compliance.Place{Name: "x"}, messages: [][]byte{page, page}}}
 	for n := range 3 {
-		if err := write(&failing{after: n}, rooms); !errors.Is(err, errWrite) {
+		if err := write(&failing{after: n}, rooms, ""); !errors.Is(err, errWrite) {
 			t.Errorf("write %d failed, and the document says %v", n+1, err)
 		}
 	}

@@ -118,16 +118,26 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 			return compliance.Receipt{}, err
 		}
 	}
+	if err := d.saltDescriptions(); err != nil {
+		return compliance.Receipt{}, err
+	}
+	salt := render.SaltComment(cut, d.salt)
+	if a.cfg.Transform == nil {
+		cut = cut.WithSaltInFiles()
+	} else { // a template can write any format
+		cut = cut.WithSaltInList(&d.salt)
+	}
 	switch {
 	case len(d.order) == 0:
 		return compliance.Receipt{}, nil
 	case !a.cfg.RoomPerFile && !a.cfg.Attachments && a.cfg.Transform == nil:
-		return a.archive.Put(ctx, cut, "xml", func(w io.Writer) error { return write(w, d.order) })
+		return a.archive.Put(ctx, cut, "xml", func(w io.Writer) error { return write(w, d.order, salt) })
 	}
 	var out []compliance.Output
 	file := func(name func(ext string) string, rooms []*conversation) error {
 		if a.cfg.Transform == nil {
-			out = append(out, compliance.Output{Name: name("xml"), Write: func(w io.Writer) error { return write(w, rooms) }})
+			document := func(w io.Writer) error { return write(w, rooms, salt) }
+			out = append(out, compliance.Output{Name: name("xml"), Write: document})
 		} else if made, err := d.transformed(ctx, rooms, name); err != nil {
 			return err
 		} else {
@@ -164,6 +174,7 @@ type document struct {
 	cfg   Config
 	rooms map[event.RoomID]*conversation
 	order []*conversation // by first event
+	salt  compliance.Salt
 
 	scratch []byte // for one message
 	page    []byte // has the latest messages of all rooms; a full one is replaced, so that no message is moved
@@ -171,6 +182,21 @@ type document struct {
 	// Somebody who signs in joins many rooms at once.
 	lastSender   event.Principal
 	lastSenderID int64
+}
+
+// saltDescriptions adds the salts of the rooms' descriptions, if the files can show these.
+func (d *document) saltDescriptions() error {
+	if !d.cfg.RoomDetails && d.cfg.Transform == nil {
+		return nil
+	}
+	for _, c := range d.order {
+		salt, err := d.cut.DescriptionSalt(&c.room)
+		if err != nil {
+			return err
+		}
+		d.salt.Add(salt)
+	}
+	return nil
 }
 
 // pageSize is the size of the pieces in which a document is kept and written.
@@ -267,6 +293,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 		d.rooms[a.Room] = c
 		d.order = append(d.order, c)
 	}
+	d.salt.Add(a.Salt)
 	b := attr(d.scratch[:0], "type", typ)
 	b = attr(b, "content", t.content)
 	b = attr(b, "id", strconv.FormatUint(a.MessageID, 10))
@@ -348,7 +375,8 @@ func manifest(w io.Writer, rooms []*conversation) error {
 	return err
 }
 
-func write(w io.Writer, rooms []*conversation) error {
+// write writes a document, and then end.
+func write(w io.Writer, rooms []*conversation, end string) error {
 	b := []byte("<?xml version=\"1.0\" encoding=\"utf-8\"?>\n" +
 		"<Conversations xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xmlns:xsd=\"http://www.w3.org/2001/XMLSchema\">\n")
 	for _, c := range rooms {
@@ -380,7 +408,7 @@ func write(w io.Writer, rooms []*conversation) error {
 		b = instant(b, "EndTimeUTC", c.end)
 		b = append(b, "\n  </Conversation>\n"...)
 	}
-	_, err := w.Write(append(b, "</Conversations>\n"...))
+	_, err := w.Write(append(b, "</Conversations>\n"+end...))
 	return err
 }
 

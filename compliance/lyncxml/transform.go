@@ -117,7 +117,7 @@ func (d *document) transformed(ctx context.Context, rooms []*conversation, name 
 	switch {
 	case errors.As(err, &wrong):
 		return []compliance.Output{{Name: name(Untransformed), Write: func(w io.Writer) error {
-			if err := write(w, rooms); err != nil {
+			if err := write(w, rooms, ""); err != nil {
 				return err
 			}
 			_, err := fmt.Fprintf(w, "<!-- The template of feed %s failed: %s -->\n", d.cut.Feed, dashes.ReplaceAllString(string(render.AppendXML(nil, wrong.Error())), "- "))

@@ -76,7 +76,7 @@ func (v *verifier) archive() error {
 		}
 		shared := v.proof.Has(featureTexts) && strings.HasPrefix(name, SharedDir+"/") // said looks at them
 		if !d.IsDir() && !want[name] && !shared && !Litter(name) {
-			v.find(name, uncovered)
+			v.find(name, "%s", whyUncovered(name))
 		}
 		return nil
 	})
@@ -123,7 +123,7 @@ func (v *verifier) listed(list string, want map[string]bool) error {
 	if !IsList(list) || !fs.ValidPath(list) {
 		return nil
 	}
-	b, err := readSmall(v.dir, list, maxList)
+	b, err := readSmall(v.dir, list, MaxList)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // there is a finding already
 	}

@@ -43,6 +43,7 @@ type Feature string
 // The features that code asks for. The others are only rows of the table.
 const (
 	FeatureRecipients     Feature = "recipients"
+	FeatureSalts          Feature = "salts"
 	FeatureForwards       Feature = "forwards"
 	featureTexts          Feature = "texts"
 	featureLinkedFiles    Feature = "linked_files"
@@ -78,6 +79,7 @@ var features = []featureRule{
 	{name: featureTexts, kinds: recordKinds, always: recordKinds},
 	{name: FeatureRecipients, kinds: recordKinds, always: exportKinds, usedBy: (*Proof).namesRecipients,
 		files: []string{FileRecipients}},
+	{name: FeatureSalts, kinds: []Kind{KindFeed}},
 	{name: featureIndex, kinds: []Kind{KindSelection}, always: []Kind{KindSelection}, files: []string{FileIndex}},
 	{name: featureLinkedFiles, kinds: exportKinds, always: exportKinds},
 	{name: featureLosses, kinds: signedKinds, always: signedKinds},

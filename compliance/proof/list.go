@@ -4,11 +4,16 @@ import (
 	"bytes"
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strings"
+
+	"parley/compliance/proof/contents"
 )
 
-// maxList is the maximum size of the list of a cut's files in bytes.
-const maxList = 64 << 20
+// MaxList is the maximum size of the list of a cut's files in bytes.
+const MaxList = 64 << 20
+
+var saltLine = regexp.MustCompile(`\n# salt ` + contents.SaltPattern + `\n$`)
 
 // Listed is a file in the list of a cut.
 type Listed struct {
@@ -20,9 +25,10 @@ type Listed struct {
 func IsList(name string) bool { return strings.HasSuffix(name, ".sha256") }
 
 // ParseList reads a list: a line for each file with SHA-256 in hex, two spaces and the name, as sha256sum writes it.
+// The last line can be a comment with a salt.
 func ParseList(b []byte) ([]Listed, error) {
 	var out []Listed
-	for line := range bytes.Lines(b) {
+	for line := range bytes.Lines(saltLine.ReplaceAll(b, []byte("\n"))) {
 		sum, name, ok := strings.Cut(strings.TrimSuffix(string(line), "\n"), "  ")
 		h, err := hex.DecodeString(sum)
 		if !ok || err != nil || len(h) != 32 || name == "" || strings.Contains(name, "/") {

@@ -303,6 +303,7 @@ func (c *comparison) reach(o event.Offset) error {
 		if c.files == nil {
 			c.files = contents.NewCut(feed, d.First, d.Last, d.settings(c.proof.Adapter), c.scene)
 			c.files.Timeline, c.files.Recipients = c.timelineOf(d), c.recipients
+			c.files.Salted = d.Salted && c.proof.Has(FeatureSalts)
 			if c.files.Format = d.format; c.vouched != nil {
 				c.files.New = c.vouched.changes()
 			}
@@ -571,7 +572,7 @@ func (v *verifier) namesOf(d *delivery) (names []string, ok bool, err error) {
 	if !IsList(d.Name) {
 		return []string{d.Name}, true, nil
 	}
-	b, err := readSmall(v.dir, d.Name, maxList)
+	b, err := readSmall(v.dir, d.Name, MaxList)
 	if err != nil {
 		return nil, false, v.missing(d.Name, err)
 	}

@@ -53,6 +53,7 @@ type Act struct {
 	Alert     bool
 	Erased    bool // the text was erased before it was delivered
 	Links     []event.Link
+	Salt      event.BodySalt // of the body from which the act has a text; see compliance.Salt
 	// For an imported message By is the author, and At is the time of the import.
 	PostedAt event.Time      // according to the export file
 	Importer event.Principal // who imported it; empty: the message was posted here
@@ -117,6 +118,7 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 		a.What, a.Endpoint, a.Text = Read, v.Endpoint, asked(v)
 	case *event.MessageSearched:
 		a.What, a.Endpoint, a.Erased, a.Text = Search, v.Endpoint, e.Erased, searched(v, e.Erased)
+		a.Salt = compliance.ShownSalt(&e)
 		for _, room := range v.Rooms {
 			if a.Room = room; cut.Covers(room) {
 				f(a)
@@ -156,6 +158,9 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 			return nil
 		}
 		a.What, a.Erased, a.Text = RoomText, e.Erased, roomText(&e)
+	}
+	if a.What == Chat || a.What == Reaction || a.What == RoomText || a.Replaced {
+		a.Salt = compliance.ShownSalt(&e)
 	}
 	if a.What == Chat && cut.Full() {
 		m, _ := event.MessageOf(&e)
@@ -267,6 +272,13 @@ type Conversation struct {
 	Present map[event.Principal]int                // number of sessions of each user before the first act; nil for imported messages
 	People  map[event.Principal]*compliance.Person // everybody in it, with the data at their last act
 	Acts    []Done                                 // in the order of the log; imported messages by time
+}
+
+// AddSalts adds the salts of the acts.
+func (c *Conversation) AddSalts(to *compliance.Salt) {
+	for i := range c.Acts {
+		to.Add(c.Acts[i].Salt)
+	}
 }
 
 // Done is an act with who did it, with the data at that time.

@@ -15,8 +15,9 @@ import (
 // AppendLine appends an event as one line of JSON, followed by a line for each part that the event implies. Fields:
 // offset, timeline, at (RFC 3339, UTC, nanoseconds), kind, by, by_name, room (GUID), room_uri, room_name, node,
 // command, index,
-// the fields of the kind, rtf_text, erased, implied, leaf, chain. Names are in lower snake case. Empty, zero and false values are
-// omitted, so that new fields of a kind do not change existing lines. Secrets of accounts and tokens are omitted.
+// the fields of the kind, rtf_text, salt, erased, implied, leaf, chain. Names are in lower snake case. Empty, zero
+// and false values are omitted, so that new fields of a kind do not change existing lines.
+// Secrets of accounts and tokens are omitted.
 func AppendLine(b []byte, cut compliance.Cut, e event.Envelope) ([]byte, error) {
 	if err := Unknown(e); err != nil {
 		return b, err
@@ -65,6 +66,13 @@ func appendEvent(b []byte, cut compliance.Cut, e event.Envelope, implied bool) [
 		if words, _ := rtf.Other(m.RTF, m.Text); words != "" {
 			b = appendText(append(b, `,"rtf_text":`...), words)
 		}
+	}
+	var salt compliance.Salt
+	if cut.Salted() {
+		salt.Add(compliance.ShownSalt(&e))
+	}
+	if text := cut.SaltText(salt); text != "" {
+		b = appendText(append(b, `,"salt":`...), text)
 	}
 	if e.Erased {
 		b = append(b, `,"erased":true`...)

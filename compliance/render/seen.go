@@ -89,7 +89,7 @@ func retold(cut compliance.Cut, e *event.Envelope, now *event.RoomInfo, topic, d
 		a.What, a.Text = Name, now.Name
 		f(a)
 	}
-	a.Erased = e.Erased
+	a.Erased, a.Salt = e.Erased, compliance.ShownSalt(e)
 	if a.What, a.Text = Topic, now.Topic; topic {
 		f(a)
 	}

@@ -3,6 +3,8 @@ package render
 import (
 	"strings"
 	"unicode/utf8"
+
+	"parley/compliance"
 )
 
 // AppendXML appends text for an attribute or an element. White space that a parser would change is written as a
@@ -53,4 +55,12 @@ func xmlChar(r rune) bool {
 // Carried reports whether XML can represent the text unchanged.
 func Carried(s string) bool {
 	return utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return !xmlChar(r) })
+}
+
+// SaltComment returns the line that ends an XML document with a salt; "" if the cut gives it none.
+func SaltComment(cut compliance.Cut, salt compliance.Salt) string {
+	if text := cut.SaltText(salt); text != "" {
+		return "<!-- salt " + text + " -->\n"
+	}
+	return ""
 }

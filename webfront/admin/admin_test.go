@@ -189,7 +189,8 @@ func TestRoutesArePrivate(t *testing.T) {
 			f.api.ServeHTTP(w, r)
 			allowed := name == "node" && slices.Contains([]string{"/node", "/node/digest", "/node/guesses",
 				"/node/attempts", "/node/directories", "/node/machine", "/node/keys", "/node/feeds",
-				"/node/sip-trace", "/node/feeds/{feed}/files", "/downloads/{download}"}, rt.Path)
+				"/node/sip-trace", "/node/feeds/{feed}/files", "/node/feeds/{feed}/stock",
+				"/downloads/{download}"}, rt.Path)
 			if (w.Code != 401) != allowed {
 				t.Errorf("%s %s as %s: %d", rt.Method, rt.Path, name, w.Code)
 			}

@@ -403,7 +403,7 @@ func TestDeskMoment(t *testing.T) {
 	}
 }
 
-// A delivery that cannot be written again is refused in an officer's words, and nothing of the zip file is sent.
+// A delivery that cannot be written again is refused, and nothing of the zip file is sent.
 func TestDeskReplayRefused(t *testing.T) {
 	f := newFixture(t, func(o *core.Options) {
 		o.FeedOps.Replay = func(
@@ -419,7 +419,7 @@ func TestDeskReplayRefused(t *testing.T) {
 	f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1, First: 1, Last: 3})
 	f.pool.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: 1, Last: 3}})
 	p := want[adminapi.Problem](f, 409, "GET", "/feeds/archive/replay/zip", "")
-	if !strings.HasPrefix(p.Detail, "the delivery of 14 Nov 2023, 22:13 UTC cannot be written again") {
+	if p.Detail != "other bytes" {
 		t.Error(p.Detail)
 	}
 }

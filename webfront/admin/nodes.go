@@ -148,6 +148,29 @@ type statusError struct {
 
 func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", e.node, e.status) }
 
+// FeedStock asks a node what it has in a feed's directories, for a proof of some events.
+func (n *Nodes) FeedStock(
+	ctx context.Context, m adminapi.Member, feed string, events archivewatch.Range,
+) (adminapi.ArchiveStock, error) {
+	var out adminapi.NodeArchive
+	query := url.Values{"from": {fmt.Sprint(events.First)}, "to": {fmt.Sprint(events.Last)}}
+	err := n.askUpTo(ctx, m, "/node/feeds/"+feed+"/stock", query, 64<<20, &out)
+	return out.Stock, err
+}
+
+// FeedChunk asks a node for a part of a file in the directories of its FeedStock.
+func (n *Nodes) FeedChunk(
+	ctx context.Context, m adminapi.Member, feed, name string, offset int64,
+) (adminapi.ArchiveChunk, error) {
+	var out adminapi.NodeArchive
+	query := url.Values{"file": {name}}
+	if offset > 0 {
+		query.Set("at", fmt.Sprint(offset))
+	}
+	err := n.askUpTo(ctx, m, "/node/feeds/"+feed+"/stock", query, 16<<20, &out)
+	return out.Chunk, err
+}
+
 // FeedHoldings asks a node which deliveries of a feed it has in its directories.
 func (n *Nodes) FeedHoldings(
 	ctx context.Context, m adminapi.Member, feed string,

@@ -242,6 +242,39 @@ components:
           format: int64
           type: integer
       type: object
+    ArchiveChunk:
+      properties:
+        data:
+          contentEncoding: base64
+          type: string
+        exists:
+          type: boolean
+        more:
+          description: the file may go on
+          type: boolean
+      type: object
+    ArchiveStock:
+      properties:
+        deliverers:
+          description: the nodes whose files are here
+          items:
+            type: string
+          type: array
+        dirs:
+          description: the present directory first
+          items:
+            type: string
+          type: array
+        foreign:
+          description: files that no feed has delivered
+          items:
+            type: string
+          type: array
+        other_timelines:
+          description: files of other timelines for these events
+          format: int64
+          type: integer
+      type: object
     Attempt:
       properties:
         at:
@@ -1031,7 +1064,7 @@ components:
         delivery:
           allOf:
             - $ref: '#/components/schemas/FeedDelivery'
-          description: follows its files and faults
+          description: in a bucket, it follows its files and faults
         ended:
           description: 'true in the last line: the answer is complete'
           type: boolean
@@ -1039,6 +1072,13 @@ components:
           $ref: '#/components/schemas/BucketFault'
         file:
           description: name of a file; its parts come in order
+          type: string
+        files_of_other_timelines:
+          description: for the same events; they are left out
+          format: int64
+          type: integer
+        note:
+          description: says what was not checked
           type: string
       type: object
     CaseCount:
@@ -2638,7 +2678,7 @@ components:
           description: says that the lock is shorter than a retention
           type: string
         state:
-          description: standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused
+          description: standby (the owner did not answer), starting, catching_up, waiting, delivering, damaged (it delivers, but its archive has wrong files), failing, paused
           type: string
         template:
           description: 'template for the adapter''s output; empty: the default format'
@@ -2646,6 +2686,10 @@ components:
         untried:
           description: it has delivered nothing since it was last set or resumed, so its target may not work
           type: boolean
+        wrong_files:
+          description: the number of these files
+          format: int64
+          type: integer
       type: object
     FeedAdapter:
       properties:
@@ -2716,6 +2760,7 @@ components:
           description: time of the receipt
           type: string
         bytes:
+          description: of the file with that name
           format: int64
           type: integer
         first:
@@ -2725,6 +2770,10 @@ components:
           description: 'in a locked bucket, as s3://BUCKET/FOLDER; absent: the feed had another target'
           type: string
         last:
+          format: int64
+          type: integer
+        listed_bytes:
+          description: of the files in that list, rounded up to KiB
           format: int64
           type: integer
         lock_mode:
@@ -2824,6 +2873,9 @@ components:
           description: deliveries up to this event may be deleted
           format: int64
           type: integer
+        stored:
+          description: the node has /feeds/{feed}/stored; nodes of 0.7 do not
+          type: boolean
       type: object
     FeedRelease:
       properties:
@@ -2918,11 +2970,15 @@ components:
           description: says that the lock is shorter than a retention
           type: string
         state:
-          description: standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused
+          description: standby (the owner did not answer), starting, catching_up, waiting, delivering, damaged (it delivers, but its archive has wrong files), failing, paused
           type: string
         untried:
           description: it has delivered nothing since it was last set or resumed, so its target may not work
           type: boolean
+        wrong_files:
+          description: the number of these files
+          format: int64
+          type: integer
       type: object
     FileReading:
       properties:
@@ -4552,6 +4608,13 @@ components:
         name:
           description: unique in the pool; required
           type: string
+      type: object
+    NodeArchive:
+      properties:
+        chunk:
+          $ref: '#/components/schemas/ArchiveChunk'
+        stock:
+          $ref: '#/components/schemas/ArchiveStock'
       type: object
     NodeKeys:
       properties:
@@ -11750,7 +11813,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: The same files with the proof that they are complete, as one zip file for parley-verify
+      summary: The files that a feed's archive stores, with their proof, as one zip file for parley-verify
       tags:
         - Feeds
       x-recorded: true
@@ -11978,6 +12041,78 @@ paths:
       x-right: feed.change
       x-roles:
         - administrator
+  /feeds/{feed}/stored:
+    get:
+      operationId: getFeedsByFeedStored
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+        - description: 'first event; default: the first'
+          in: query
+          name: from
+          schema:
+            format: int64
+            type: integer
+        - description: 'last event; default: the last that was delivered'
+          in: query
+          name: to
+          schema:
+            format: int64
+            type: integer
+        - description: in the place of from
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: in the place of to
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: also look for foreign objects in the rest of the feed's folders, as is done without a range
+          in: query
+          name: whole
+          schema:
+            type: boolean
+        - description: only compare, and leave out the files
+          in: query
+          name: check
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  items:
+                    $ref: '#/components/schemas/BucketLine'
+                  type: array
+                format: binary
+                type: string
+          description: one JSON object per line
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The files that a feed's directories and buckets really have, for a proof
+      tags:
+        - Feeds
+      x-recorded: true
+      x-right: feed.prove
+      x-roles:
+        - administrator
+        - auditor
+        - compliance-officer
   /feeds/{feed}/texts:
     get:
       operationId: getFeedsByFeedTexts
@@ -13902,6 +14037,56 @@ paths:
         - administrator
         - auditor
         - operator
+        - compliance-officer
+  /node/feeds/{feed}/stock:
+    get:
+      operationId: getNodeFeedsByFeedStock
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+        - description: 'first event; default: the first'
+          in: query
+          name: from
+          schema:
+            format: int64
+            type: integer
+        - description: 'last event; default: the last that was delivered'
+          in: query
+          name: to
+          schema:
+            format: int64
+            type: integer
+        - description: a file whose chunk is wanted, in place of the stock
+          in: query
+          name: file
+          schema:
+            type: string
+        - description: the first byte of that chunk
+          in: query
+          name: at
+          schema:
+            format: int64
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/NodeArchive'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: 'Only for other nodes: what the answering node has in a feed''s directories'
+      tags:
+        - Node
+      x-nodes: other nodes may ask with their certificate
+      x-right: feed.prove
+      x-roles:
+        - administrator
+        - auditor
         - compliance-officer
   /node/guesses:
     get:

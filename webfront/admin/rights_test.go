@@ -205,7 +205,8 @@ func TestReadsAreRecorded(t *testing.T) {
 		"GET /messages/unsearched":              "", // it needs the list of files
 		"GET /supervisions/{supervision}/proof": "", "GET /holds/{hold}/matter": "/holds/H/matter",
 
-		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "",
+		"GET /feeds/{feed}/stored": "",
+		"GET /rooms/{room}/file":   "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "",
 		"GET /feeds/{feed}/proof/zip": "", "GET /walls/{wall}/proof": ""} // these need a whole node: TestEveryEndpoint
 	for _, rt := range admin.Routes(f.api) {
 		name := rt.Method + " " + rt.Path

@@ -105,7 +105,7 @@ func TestDesk(t *testing.T) {
 	b.click(`//a[.="Read"]`)
 	b.find(`//table//tr[contains(., "Read the history")][.//a[.="Lobby"]]`)
 
-	// The feed, and its proof. The removal below makes that impossible.
+	// The feed, and its proof.
 	const feed = `//section[@aria-label="Feed archive"]`
 	page("Archive feeds")
 	b.click(feed + `//button[.="Prove…"]`)
@@ -177,7 +177,7 @@ func TestDesk(t *testing.T) {
 	b.find(`//table`)
 	did := b.texts("tbody td:nth-child(3)")
 	for _, want := range []string{"Paused the feed “archive”Why: moving",
-		"Proved the feed “archive”, in all roomsWhy: Inquiry 7",
+		"Downloaded a proof of the feed “archive”, in all roomsWhy: Inquiry 7",
 		"Removed 1 messageWhy: a secret", "Downloaded a fileWhy: Inquiry 7",
 		"Changed the category “General”, which keeps messages for 3000 days, and lets nobody erase them for 2000 daysWhy: new rules", "Hid 1 message from usersWhy: rude",
 		"Set the hold “Zeppelin” on the messages of Alice, BobWhy: Inquiry 7",

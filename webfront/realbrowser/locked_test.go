@@ -239,6 +239,7 @@ func TestLockedArchive(t *testing.T) {
 	name := "vault/" + first.Name
 	server.Set(name)
 	check(first.Name + " is missing, although it was locked")
+	b.find(card + `//*[.="Archive damaged"]`)
 	v.says(1, []string{"verify", v.prove("vault", 1, name+" is missing")}, first.Name+": is missing")
 	v.says(1, []string{"feed", "set", "other", "--adapter", "csv", "--option", "bucket=unlocked", "--option", "lock=1d"}, "NoSuchBucket")
 }

@@ -31,6 +31,7 @@ var unreached = []struct{ commands, reason string }{
 	{"IssueInvitationLink", "only for a mailed invitation without single sign-on: app/e2e/whole/mail"},
 	{"SubscribePush", "only with a push service: webfront/browser"},
 	{"ChangeFeedHold", "only with WORM storage: webfront/realbrowser"},
+	{"RecordFeedCheck", "only for a damaged archive: app/e2e/whole/evidence"},
 	{"RecordRollback", "only after a loss of events, which changes answers: app/e2e/whole/evidence"},
 	{"PauseDeletion", "only from a node of the previous release: projections/chat"},
 	{"ShrinkCut", "only for a target that refuses a batch: compliance"},

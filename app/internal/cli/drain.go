@@ -73,7 +73,7 @@ func awaitFeedsMoved(
 	}
 	for _, feed := range kept {
 		why := "no other node has shown that it reaches the same destination"
-		if feed.State == "delivering" || feed.State == "catching_up" || feed.State == "failing" {
+		if slices.Contains([]string{"delivering", "catching_up", "failing", adminapi.FeedDamaged}, feed.State) {
 			why = "its batch is not delivered yet, or " + why
 		}
 		warnings = append(warnings, fmt.Sprintf("%s keeps feed %s, because %s; archiving can stop while %[1]s is "+

@@ -47,7 +47,8 @@ var verbArguments = map[string]string{"user import": "@users.csv", "group import
 var laterRoutes = map[string][]string{
 	"doctor": {"GET /machines", "GET /feeds"}, "pool top": {"GET /feeds"}, "pool canary": {"GET /log/state"}, "backup create": {"GET /backup"},
 	"pool restart": {"POST /members/x/restart"}, "pool voters": {"POST /members/x/promote"}, "pool balance": {"POST /members/x/shed"},
-	"feed prove": {"GET /log/records", "GET /feeds/x/texts", "GET /feeds/x/bucket"}, "drill run": {"POST /rooms", "POST /leader"},
+	"feed prove": {"GET /log/records", "GET /feeds/x/texts", "GET /feeds/x/stored", "GET /feeds/x/bucket"},
+	"drill run":  {"POST /rooms", "POST /leader"},
 
 	"pool upgrade finish": {"POST /upgrade/finish"},
 }

@@ -60,8 +60,10 @@ func (a *app) feedProveCmd() *cobra.Command {
 		Args: cobra.NoArgs}
 	cmd.Flags().StringVar(&f.Feed, "feed", "", "name of the `FEED`")
 	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")
-	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory or the bucket to which the feed writes")
-	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; changing a linked file then also changes the archive")
+	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` on this machine with the feed's files; "+
+		"default: the nodes read the feed's directories or its bucket")
+	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links to files on this machine instead of copies; "+
+		"changing a linked file then also changes the archive")
 	cmd.Flags().StringVar(&f.Since, "since-checkpoint", "",
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with "+
 			"what was signed then (also --since)")
@@ -94,18 +96,24 @@ func (a *app) feedProveCmd() *cobra.Command {
 			return shell.Failed("feed prove", err)
 		}
 		p.Checked = a.checkProof(cmd.Context(), f.Out)
+		faults := a.bucketFaults(p.Bucket)
 		if p.IsDamaged() {
 			p.Advice = append(p.Advice, "`parley feed replay` writes altered or lost deliveries again.",
 				"Take copies of shared files from a backup.")
+			if len(p.Foreign) > 0 {
+				p.Advice = append(p.Advice, "Move added files away, but keep them if the pool was ever put back to "+
+					"an older copy: they may be the only record of lost events.")
+			}
+			faults = cmp.Or(faults, fmt.Errorf("feed prove: not proven: the files of feed %s are not as its receipts "+
+				"say", p.Feed))
 		}
 		defer a.printVerdict(p.Checked)
 		if f.To == 0 {
 			a.warnOfStalledFeed(cmd.Context(), p.Feed)
 		}
-		for _, name := range p.Foreign {
-			fmt.Fprintf(a.Stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
+		for _, note := range p.Unchecked {
+			a.Warn(plain.Line(note))
 		}
-		faults := a.bucketFaults(p.Bucket)
 		if a.JSON {
 			return cmp.Or(a.Emit(p), faults)
 		}
@@ -123,9 +131,6 @@ func (a *app) feedProveCmd() *cobra.Command {
 		}
 		if p.Shared > 0 {
 			a.Say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)
-			if p.Missing > 0 && p.Bucket == nil {
-				a.Say("parley-verify names those that are missing, except for files that were removed before their delivery. Other nodes may have them: copy the archives of all nodes into one directory, and give it with --files")
-			}
 		}
 		return faults
 	}
@@ -146,7 +151,7 @@ func (a *app) warnOfStalledFeed(ctx context.Context, name string) {
 	}
 }
 
-// bucketFaults prints what is wrong in a bucket. Foreign objects are no error, as in a directory.
+// bucketFaults prints what is wrong in a bucket. A foreign object is no error, because it cannot be removed.
 func (a *app) bucketFaults(b *ediscovery.ReadBack) error {
 	wrong, archived := 0, 0
 	for i := 0; b != nil && i < len(b.Faults); i++ {

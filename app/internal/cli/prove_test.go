@@ -52,8 +52,7 @@ func mailServer(t *testing.T, dir string, nodes []server.NodeLine) {
 	}
 }
 
-// proveMail: a feed that sends mail has no files to prove, and the error says so. What it has sent can be proven by
-// writing it again.
+// proveMail: no node can read a mail archive, so its proof is of the mails that were sent, and says so.
 func proveMail(t *testing.T, dir string) {
 	t.Helper()
 	parley(t, 0, "--dir", dir, "feed", "set", "post", "--adapter", "smtp", "--option", "server=relay", "--option", "to=archive@contoso.test", "--every", "1s")
@@ -75,11 +74,10 @@ func proveMail(t *testing.T, dir string) {
 	out := filepath.Join(t.TempDir(), "proof")
 	var text, errs strings.Builder
 	a := newApp(&text, &errs, "HOME="+t.TempDir())
-	if code := a.run(t.Context(), []string{"--dir", dir, "feed", "prove", "--feed", "post", "--out", out}); code != 1 || !strings.Contains(errs.String(), "sends mail, so it has no files to prove") {
-		t.Errorf("exit code %d: %s", code, errs.String())
-	}
-	if _, err := os.Stat(out); err == nil {
-		t.Error("it left a directory without a proof")
+	code := a.run(t.Context(), []string{"--dir", dir, "feed", "prove", "--feed", "post", "--out", t.TempDir()})
+	if said := errs.String(); code != 0 || !strings.Contains(said, "the mail archive was not checked") ||
+		strings.Contains(said, "archive is genuine") {
+		t.Errorf("exit code %d: %s", code, said)
 	}
 	again := filepath.Join(t.TempDir(), "again")
 	parley(t, 0, "--dir", dir, "feed", "replay", "post", "--out", again)
@@ -302,7 +300,7 @@ func proveAlteredMail(t *testing.T, dir, files string) {
 	if err := os.WriteFile(mails[0], []byte("altered"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	said := parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "post",
+	said := parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "post",
 		"--files", files, "--out", t.TempDir(), "--json")
 	if want := `"findings":["` + filepath.Base(mails[0]); !strings.Contains(said, want) {
 		t.Errorf("the result lacks %s: %s", want, said)

@@ -5,18 +5,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"os"
-	"path"
-	"path/filepath"
-	"strings"
 	"time"
 
-	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/admin/adminapi"
-	"parley/internal/base/class"
 	"parley/internal/export/disclosure"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -94,76 +86,4 @@ func (p *Prover) locked(ctx context.Context, of *proof.Proof) (is bool, err erro
 		return nil
 	})
 	return is, err
-}
-
-// ReadBack is what a node has found in the buckets of a feed.
-type ReadBack struct {
-	Deliveries  int                    `json:"deliveries"`
-	LockedUntil string                 `json:"locked_until"` // the first end of a lock
-	Faults      []adminapi.BucketFault `json:"faults"`
-
-	named map[string]bool // the files that the receipts of these deliveries name
-	files int             // that were read, without shared ones
-}
-
-// readBack writes the files of a proof that are in buckets into its directory. With whole, the node also looks for foreign objects elsewhere
-// in the feed's folders.
-func readBack(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string, whole bool) (_ *ReadBack, err error) {
-	out, q := &ReadBack{Faults: []adminapi.BucketFault{}, named: map[string]bool{}}, apiclient.Numbers(map[string]uint64{"from": uint64(p.First), "to": uint64(p.Last)})
-	if whole {
-		q.Del("from")
-		q.Set("whole", "true")
-	}
-	var file *os.File
-	name, ended := "", false
-	finish := func() (err error) {
-		if file != nil {
-			err, file = file.Close(), nil
-		}
-		return err
-	}
-	defer func() { err = errors.Join(err, finish()) }()
-	err = c.Stream(ctx, apiclient.Get(q, "feeds", p.Feed, "bucket"), apiclient.Each(func(l adminapi.BucketLine) (err error) {
-		switch {
-		case l.Ended:
-			ended = true
-		case l.Fault != nil:
-			out.Faults = append(out.Faults, *l.Fault)
-		case l.Delivery != nil && l.Delivery.Folder != "":
-			if out.Deliveries++; out.LockedUntil == "" || l.Delivery.LockedUntil < out.LockedUntil {
-				out.LockedUntil = l.Delivery.LockedUntil
-			}
-			out.named[l.Delivery.Name] = true
-		case l.File != "":
-			if l.File != name {
-				if err := finish(); err != nil {
-					return err
-				}
-				if file, err = create(dir, l.File); err != nil {
-					return err
-				}
-				if name = l.File; path.Dir(name) == "." {
-					out.files++
-				}
-			}
-			_, err = file.Write(l.Data)
-		}
-		return err
-	}))
-	if err == nil && !ended {
-		err = class.Errorf(apiclient.ErrUnavailable, "the node ended its answer too early; try again")
-	}
-	return out, err
-}
-
-// create makes a file of a feed, or one that a user shared, in the directory of a proof.
-func create(dir, name string) (*os.File, error) {
-	if base := strings.TrimPrefix(name, proof.SharedDir+"/"); base != filepath.Base(base) || strings.HasPrefix(base, ".") {
-		return nil, fmt.Errorf("the node sent a file with the name %q, which is not valid", name)
-	}
-	name = filepath.Join(dir, name)
-	if err := os.MkdirAll(filepath.Dir(name), 0o750); err != nil {
-		return nil, err
-	}
-	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
 }

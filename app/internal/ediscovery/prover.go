@@ -191,6 +191,7 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	}
 	out = adminapi.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
 	out.Format, out.Retired = made.Format, f.Retired
+	out.Stored = true
 	if out.Keys, err = p.keys(ctx, s, size); err != nil {
 		return out, err
 	}
@@ -245,6 +246,8 @@ func (p *Prover) setFeedFeatures(ctx context.Context, of *proof.Proof) error {
 	}
 	if !p.Views.State().Uses(event.Format08) {
 		of.UseFormatOf07()
+	} else {
+		of.Require(proof.FeatureSalts)
 	}
 	return err
 }

@@ -5,29 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"parley/compliance"
 	"parley/internal/storage/destination"
 	"parley/log/event"
 )
-
-// If a feed has no files to prove, the error says why and what to do.
-func TestNoFiles(t *testing.T) {
-	for adapter, want := range map[string][]string{
-		"smtp":     {"sends mail", "feed replay f --out DIR", "--files DIR", "Message-ID"},
-		"external": {"goes to a program", "from the program's archive", "--files DIR"},
-		"other":    {"--files DIR"},
-	} {
-		got := noFiles("f", adapter).Error()
-		for _, w := range want {
-			if !strings.Contains(got, w) {
-				t.Errorf("%s: %q does not mention %q", adapter, got, w)
-			}
-		}
-	}
-}
 
 // A forged file beside the real ones is told. Those of other ranges and feeds are not meant.
 func TestForeign(t *testing.T) {
@@ -38,9 +21,10 @@ func TestForeign(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := Written{Feed: "arc", First: 1, Last: 9}
+	got := Written{Feed: "arc", Dir: t.TempDir(), First: 1, Last: 9}
 	for _, dir := range []string{dir, filepath.Join(dir, "no file yet")} {
-		if err := got.noteLeftOut(t.Context(), dir, []string{real}, map[uint64]event.Offset{0: 9}); err != nil {
+		err := got.noteAdded(t.Context(), dir, map[string]bool{real: true}, map[uint64]event.Offset{0: 9})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -60,30 +44,29 @@ func TestFilesOfOtherTimelines(t *testing.T) {
 		}
 		return name
 	}
-	names, forged := []string{write(1, 3, 0), write(4, 9, own)}, write(4, 6, unknown)
+	names, forged := map[string]bool{write(1, 3, 0): true, write(4, 9, own): true}, write(4, 6, unknown)
 	write(4, 7, 0)
 	write(4, 8, lost)
-	got := Written{Feed: "arc", First: 1, Last: 9}
+	got := Written{Feed: "arc", Dir: t.TempDir(), First: 1, Last: 9}
 	err := errors.Join(place.Mark(t.Context(), 0o700),
 		place.Record(t.Context(), destination.Position{Pool: "pool", Timeline: lost}, "test"),
-		got.noteLeftOut(t.Context(), place.Dir, names, map[uint64]event.Offset{0: 3, own: 9}))
+		got.noteAdded(t.Context(), place.Dir, names, map[uint64]event.Offset{0: 3, own: 9}))
 	if err != nil || !slices.Equal(got.Foreign, []string{forged}) || got.OtherTimelines != 2 {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
 
 // A feed whose directory was changed has its earlier files in the earlier one.
-func TestFind(t *testing.T) {
+func TestPlace(t *testing.T) {
 	present, earlier := t.TempDir(), t.TempDir()
 	file := filepath.Join(earlier, "arc-1.csv")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dirs := []string{present, earlier}
-	if got := find(dirs, "arc-1.csv"); got != file {
-		t.Errorf("found %s, want %s", got, file)
-	}
-	if got := find(dirs, "arc-2.csv"); got != filepath.Join(present, "arc-2.csv") {
-		t.Errorf("a missing file is named as %s", got)
+	proof := Written{Dir: t.TempDir()}
+	for name, want := range map[string]bool{"arc-1.csv": true, "arc-2.csv": false} {
+		if placed, err := proof.place([]string{present, earlier}, name, false); placed != want || err != nil {
+			t.Errorf("%s: placed %t, %v", name, placed, err)
+		}
 	}
 }

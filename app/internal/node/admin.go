@@ -133,6 +133,7 @@ func (n *Node) adminOptions() core.Options {
 		Files: n.files,
 		FeedOps: core.FeedOps{
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
+			ReadStored: n.archives.ReadStored, Stock: n.archives.Stock, Chunk: n.archives.Chunk,
 			Mailbox: n.archives.Mailbox, MoveWarning: n.archives.MoveWarning, Holdings: n.archives.Holdings,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
 			MayRetire: func() error { return n.checkDeletion("nothing was retired") }, IsDemo: n.cfg.Demo,

@@ -190,7 +190,7 @@ func (n *Node) openReaders() error {
 	n.archives.Added, n.archives.Spool, n.prover.Shared = n.adapters, n.spool, n.archives.SharedFiles()
 	n.prover.CommitIndex, n.prover.Trial = n.agent.CommitIndex, n.jobs.Trial
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.Members
-	n.archives.AskHoldings, n.archives.Peers, n.archives.Drained = n.nodes.FeedHoldings, n.members, &n.members.Drained
+	n.archives.Nodes, n.archives.Peers, n.archives.Drained = n.nodes, n.members, &n.members.Drained
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others,
 		Ask: n.nodes.Digest, Logger: n.logger, Busy: n.admission.Busy}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,

@@ -160,11 +160,12 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 			return compliance.Receipt{}, fmt.Errorf("syslog receiver %s: %w", a.receiver.Address, a.withAdvice(err))
 		}
 	}
-	return compliance.Receipt{
-		Name:   fmt.Sprintf("%s%d", receiptPrefix, previous),
-		Bytes:  uint64(batch.Len()),
-		SHA256: sha256.Sum256(batch.Bytes()),
-	}, nil
+	receipt := compliance.Receipt{Name: fmt.Sprintf("%s%d", receiptPrefix, previous)}
+	// No proof needs the size and the hash, and they would confirm a guess of a client's address after its erasure.
+	if !cut.Salted() {
+		receipt.Bytes, receipt.SHA256 = uint64(batch.Len()), sha256.Sum256(batch.Bytes())
+	}
+	return receipt, nil
 }
 
 // withAdvice adds the likely causes to the error about a receiver that has broken the connection off. A receiver that

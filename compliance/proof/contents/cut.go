@@ -31,6 +31,7 @@ type Cut struct {
 	Timeline uint64
 	// Format is that of the files: event.Format03, or empty for those of earlier versions. It must be set before Add.
 	Format string
+	Salted bool // the files can have salts
 	// New, unless nil, says which of "name", "topic" and "description" each event gives its room. It is for a reader who lacks the events before.
 	New     map[event.Offset][]string
 	Lacks   Kinds // after Add: what rooms saw, and files of this format and form do not have
@@ -355,6 +356,9 @@ func (c *Cut) compare(dir fs.FS, names []string, v version) (out []Difference, e
 				whole = false
 				out = append(out, Difference{name, "cannot be read: " + unreadable.Error()})
 				continue
+			}
+			if c.Salted {
+				items = withoutSalts(items)
 			}
 			if f.parts != nil && len(items) > 0 {
 				heads, items = append(heads, items[0]), items[1:]

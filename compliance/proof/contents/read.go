@@ -324,6 +324,10 @@ func readXML(b []byte) (out []item, err error) {
 				return nil, errors.New("its XML declaration is not valid")
 			}
 		case xml.Comment:
+			if len(stack) == 0 && saltComment.Match(t) {
+				out = append(out, item{name: saltItem})
+				continue
+			}
 			return nil, fmt.Errorf("it has a comment, which some programs show and others do not: %s", short(string(t)))
 		default:
 			return nil, errors.New("it has a document type definition")

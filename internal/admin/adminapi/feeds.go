@@ -2,10 +2,12 @@ package adminapi
 
 import (
 	"bytes"
+	"encoding/hex"
 	"io"
 	"iter"
 	"maps"
 	"slices"
+	"time"
 
 	"parley/log/event"
 )
@@ -149,7 +151,7 @@ type FeedFile struct {
 type FeedStatus struct {
 	Feed             string       `json:"feed"`
 	Adapter          string       `json:"adapter"`
-	State            string       `json:"state" doc:"standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused"`
+	State            string       `json:"state" doc:"standby (the owner did not answer), starting, catching_up, waiting, delivering, damaged (it delivers, but its archive has wrong files), failing, paused"` //nolint:lll // a tag has one line
 	Owner            event.NodeID `json:"owner"`
 	Epoch            uint64       `json:"epoch"`
 	Offset           event.Offset `json:"offset" doc:"of the last receipt"`
@@ -157,6 +159,7 @@ type FeedStatus struct {
 	OldestAgeSeconds float64      `json:"oldest_age_seconds"`
 	LastError        string       `json:"last_error" doc:"error of the last attempt; empty after a success"`
 	FilesError       string       `json:"files_error,omitempty" doc:"missing, altered or foreign files, with advice"`
+	WrongFiles       int          `json:"wrong_files,omitempty" doc:"the number of these files"`
 	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`
@@ -171,18 +174,71 @@ type FeedStatus struct {
 	ShortLock        string `json:"short_lock,omitempty" doc:"says that the lock is shorter than a retention"`
 }
 
+// FeedDamaged is the state of a feed that would work, but whose archive has missing, altered or foreign files.
+const FeedDamaged = "damaged"
+
+// NoteWrongFiles adds what a node has found in the archive.
+func (f *FeedStatus) NoteWrongFiles(count int, text string) {
+	f.WrongFiles, f.FilesError = count, text
+	if count > 0 && f.State != "paused" && f.State != "failing" {
+		f.State = FeedDamaged
+	}
+}
+
 // FeedDelivery is a receipt of a feed.
 type FeedDelivery struct {
 	First       event.Offset `json:"first"`
 	Last        event.Offset `json:"last"`
 	At          string       `json:"at" doc:"time of the receipt"`
 	Name        string       `json:"name" doc:"of the file, or of the list of several; empty: there was nothing to write"`
-	Bytes       uint64       `json:"bytes"`
+	Bytes       uint64       `json:"bytes" doc:"of the file with that name"`
+	ListedBytes uint64       `json:"listed_bytes,omitempty" doc:"of the files in that list, rounded up to KiB"`
 	SHA256      string       `json:"sha256"`
 	Folder      string       `json:"folder,omitempty" doc:"in a locked bucket, as s3://BUCKET/FOLDER; absent: the feed had another target"`
 	Version     string       `json:"version,omitempty" doc:"of the object with that name"`
 	LockMode    string       `json:"lock_mode,omitempty" doc:"compliance or governance"`
 	LockedUntil string       `json:"locked_until,omitempty" doc:"each object of the delivery is locked at least until then"`
+}
+
+// ShowDelivery returns a receipt as the API has it.
+func ShowDelivery(r *event.FeedReceipt, at event.Time) *FeedDelivery {
+	out := &FeedDelivery{First: r.First, Last: r.Last, At: at.String(), Name: r.Name, Bytes: r.Bytes,
+		ListedBytes: r.ListedBytes, SHA256: hex.EncodeToString(r.SHA256)}
+	if l := r.Lock; l.Bucket != "" {
+		out.Folder, out.Version, out.LockMode = "s3://"+l.Bucket+"/"+l.Folder, l.Version, l.Mode
+		out.LockedUntil = l.Until.UTC().Format(time.RFC3339)
+	}
+	return out
+}
+
+// StoredReader asks for the stored files of a feed's deliveries, and gets them.
+type StoredReader struct {
+	From, To    event.Offset // 0: the first event that is not retired, and the last delivered one
+	Whole       bool         // also look at the rest of the feed's folders in buckets
+	OnlyBuckets bool
+	File        func(name string, content io.Reader) error // nil: the files are only compared
+	Line        func(BucketLine) error                     // gets all else; may be nil
+}
+
+// NodeArchive is what a node tells another one about its directories of a feed.
+type NodeArchive struct {
+	Stock ArchiveStock `json:"stock"`
+	Chunk ArchiveChunk `json:"chunk"`
+}
+
+// ArchiveStock is what one node has in the directories of a feed.
+type ArchiveStock struct {
+	Dirs           []string       `json:"dirs,omitempty" doc:"the present directory first"`
+	Foreign        []string       `json:"foreign,omitempty" doc:"files that no feed has delivered"`
+	Deliverers     []event.NodeID `json:"deliverers,omitempty" doc:"the nodes whose files are here"`
+	OtherTimelines int            `json:"other_timelines,omitempty" doc:"files of other timelines for these events"`
+}
+
+// ArchiveChunk is a part of a file in a feed's directory.
+type ArchiveChunk struct {
+	Exists bool   `json:"exists,omitempty"`
+	Data   []byte `json:"data,omitempty"`
+	More   bool   `json:"more,omitempty" doc:"the file may go on"`
 }
 
 // BucketFault is an object in a locked bucket that is not as the receipts say.
@@ -192,13 +248,17 @@ type BucketFault struct {
 	Text string `json:"text" doc:"what follows the name in a sentence"`
 }
 
-// BucketLine is a line of what is read back from the locked buckets of a feed.
+// BucketLine is a line of what is read back from the archive of a feed.
 type BucketLine struct {
 	File     string        `json:"file,omitempty" doc:"name of a file; its parts come in order"`
 	Data     []byte        `json:"data,omitempty" doc:"part of the file"`
 	Fault    *BucketFault  `json:"fault,omitempty"`
-	Delivery *FeedDelivery `json:"delivery,omitempty" doc:"follows its files and faults"`
-	Ended    bool          `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
+	Delivery *FeedDelivery `json:"delivery,omitempty" doc:"in a bucket, it follows its files and faults"`
+	Note     string        `json:"note,omitempty" doc:"says what was not checked"`
+
+	OtherTimelines int `json:"files_of_other_timelines,omitempty" doc:"for the same events; they are left out"`
+
+	Ended bool `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
 }
 
 // ComplianceOverview says which controls are in force, and what waits for a decision.

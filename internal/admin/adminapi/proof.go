@@ -35,6 +35,7 @@ type FeedProof struct {
 	Directory  string          `json:"directory" doc:"directory of the feed's files on the node that answers; empty: there are no files"`
 	Earlier    []string        `json:"earlier_directories,omitempty" doc:"other directories to which the node that answers has delivered files of the feed"`
 	Locked     bool            `json:"locked,omitempty" doc:"files of the proof are in a locked bucket, from which a node reads them back"`
+	Stored     bool            `json:"stored,omitempty" doc:"the node has /feeds/{feed}/stored; nodes of 0.7 do not"`
 	Retired    event.Offset    `json:"retired_up_to,omitempty" doc:"deliveries up to this event may be deleted"`
 }
 

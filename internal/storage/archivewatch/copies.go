@@ -46,16 +46,20 @@ func (l *ledger) addUpload(r *receipts.Row) {
 
 // takeCopies returns the names of the copies that a receipt vouches for, and forgets the uploads up to its end. As for
 // the verifier, a file that was removed before the receipt may be absent.
-func (l *ledger) takeCopies(r *receipts.Row) (names []string) {
+func (l *ledger) takeCopies(r *receipts.Row) (names, removed []string) {
 	end, _ := slices.BinarySearchFunc(l.undelivered, r.Last+1,
 		func(u upload, o event.Offset) int { return cmp.Compare(u.offset, o) })
 	for _, u := range l.undelivered[:end] {
-		if u.offset >= r.First && u.isCopiedUnder(&l.cutSettings) && l.removedAt[u.fileID()] < u.offset {
+		switch {
+		case u.offset < r.First || !u.isCopiedUnder(&l.cutSettings):
+		case l.removedAt[u.fileID()] < u.offset:
 			names = append(names, u.name)
+		default:
+			removed = append(removed, u.name)
 		}
 	}
 	l.undelivered = l.undelivered[end:]
-	return names
+	return names, removed
 }
 
 // hasCopies reports whether the last survey has found all copies of a delivery.

@@ -66,11 +66,15 @@ type ledger struct {
 	cutSettings receipts.Row                  // the last feed_set before the last cut
 	undelivered []upload                      // after the last receipt, in their order
 	removedAt   map[event.FileID]event.Offset // the last removal of each shared file
+
+	others     map[string]bool                      // the other feeds, which may have the same directory
+	onDelivery func(d *knownFile, removed []string) // gets each delivery, and the copies that it may lack; may be nil
 }
 
 func newLedger(list *receipts.Receipts, feed string) ledger {
-	return ledger{receipts: list, feed: feed, next: 1, removedAt: map[event.FileID]event.Offset{},
-		files: map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
+	return ledger{receipts: list, feed: feed, next: 1, others: map[string]bool{},
+		removedAt: map[event.FileID]event.Offset{},
+		files:     map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
 }
 
 // follow reads the new receipts, and forgets the retired ones.
@@ -84,6 +88,8 @@ func (l *ledger) follow(retired event.Offset) error {
 		l.next = r.Offset + 1
 		if r.Feed == l.feed || r.Kind == event.KindFileUploaded || r.Kind == event.KindFilesRemoved {
 			l.add(r)
+		} else if !l.others[r.Feed] {
+			l.others[r.Feed], l.revision = true, r.Offset
 		}
 		return true
 	})
@@ -119,17 +125,20 @@ func (l *ledger) add(r *receipts.Row) {
 
 func (l *ledger) addReceipt(r *receipts.Row) {
 	l.last = r.Last
-	copies := l.takeCopies(r)
+	copies, removed := l.takeCopies(r)
 	if r.Name != "" {
 		_, timeline, _ := parseName(l.feed, r.Name)
 		l.reach[timeline] = r.Last
 	}
-	if r.Last <= l.retired || r.Name == "" && len(copies) == 0 {
+	if r.Last <= l.retired || r.Name == "" && len(copies)+len(removed) == 0 {
 		return
 	}
 	by := event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
 	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256, copies: copies}
 	f.expected = !l.cutElsewhere
+	if l.onDelivery != nil {
+		l.onDelivery(f, removed)
+	}
 	if r.Name != "" { // a format can have no file for a batch in which users only upload
 		l.files[r.Name] = f
 	}
@@ -141,6 +150,9 @@ func (l *ledger) addReceipt(r *receipts.Row) {
 // expand adds the files of a list whose hash is right.
 func (l *ledger) expand(list *knownFile, content []byte) error {
 	for line := range strings.Lines(string(content)) {
+		if strings.HasPrefix(line, "#") { // its salt
+			continue
+		}
 		hexSum, name, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
 		sum, err := hex.DecodeString(hexSum)
 		if !ok || err != nil {

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/compliance/proof"
 	"parley/log/event"
 )
 
@@ -52,7 +53,7 @@ func (w *Watch) list(ctx context.Context, dir string) (l listing, exists bool, e
 	if l.names, exists, err = readNames(dir); err != nil || !exists {
 		return l, exists, err
 	}
-	if w.ledger.copies || w.Thorough > 0 { // otherwise they belong to another feed with this directory
+	if w.ledger.copies || w.Thorough > 0 || w.exact { // otherwise they belong to another feed with this directory
 		if l.copies, _, err = readNames(filepath.Join(dir, sharedDir)); err != nil {
 			return l, true, err
 		}
@@ -66,7 +67,7 @@ func (w *Watch) list(ctx context.Context, dir string) (l listing, exists bool, e
 	return l, true, err
 }
 
-// readNames returns the names in a directory, without the mark and temporary files.
+// readNames returns the names in a directory, without the mark, temporary files, and what file managers leave.
 func readNames(dir string) (names []string, exists bool, err error) {
 	f, err := os.Open(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -77,7 +78,8 @@ func readNames(dir string) (names []string, exists bool, err error) {
 	}
 	defer f.Close()
 	names, err = f.Readdirnames(0)
-	return slices.DeleteFunc(names, func(name string) bool { return name[0] == '.' }), true, err
+	isIgnored := func(name string) bool { return name[0] == '.' || proof.Litter(name) }
+	return slices.DeleteFunc(names, isIgnored), true, err
 }
 
 var digestSeed = maphash.MakeSeed()
@@ -97,6 +99,9 @@ func summarize(listings []listing) (count int, digest uint64) {
 }
 
 var rangeInName = regexp.MustCompile(`^(\d{20})-(\d{20})(?:[-.]|$)`)
+
+// feedInName matches the beginning of the names of any feed's files.
+var feedInName = regexp.MustCompile(`^(.+?)-\d{20}-\d{20}(?:[-.]|$)`)
 
 // parseName reads a name that looks like those of a feed's files. An offset that is too large becomes the largest one.
 func parseName(feed, name string) (events Range, timeline uint64, ok bool) {

@@ -119,6 +119,9 @@ func (w *Watch) findForeign(l *listing) (othersUntil time.Time) {
 		events, timeline, ok := parseName(w.ledger.feed, name)
 		switch {
 		case !ok:
+			if w.isStray(l, name) {
+				s.Wrong = append(s.Wrong, Fault{Name: name, What: Foreign, Dir: l.dir})
+			}
 		case w.isOfOtherTimeline(l, timeline, events.First):
 			s.Skipped++
 			if changed := w.changedAt(l, name); changed.After(othersUntil) {
@@ -133,9 +136,22 @@ func (w *Watch) findForeign(l *listing) (othersUntil time.Time) {
 	return othersUntil
 }
 
+// isStray reports whether a name that is not like those of the feed is a foreign file. A subdirectory is none: shares
+// have their own, and other feeds can deliver there.
+func (w *Watch) isStray(l *listing, name string) bool {
+	if match := feedInName.FindStringSubmatch(name); match != nil {
+		if w.ledger.others[match[1]] || w.mayBeOfLaterEvent(l, name) {
+			return false
+		}
+	}
+	w.noteProgress()
+	info, err := os.Stat(filepath.Join(l.dir, name))
+	return err == nil && !info.IsDir()
+}
+
 func (w *Watch) findForeignCopies(l *listing, othersUntil time.Time) {
 	isUpload := func(name string) bool { return w.ledger.uploads[name] != nil }
-	if !w.ledger.copies && !slices.ContainsFunc(l.copies, isUpload) {
+	if !w.ledger.copies && !w.exact && !slices.ContainsFunc(l.copies, isUpload) {
 		return
 	}
 	for _, name := range l.copies {
@@ -162,6 +178,9 @@ func (w *Watch) isOfOtherTimeline(l *listing, timeline uint64, first event.Offse
 
 // mayBeOfLaterEvent reports whether a file may be newer than the last known event. A later survey then decides.
 func (w *Watch) mayBeOfLaterEvent(l *listing, name string) bool {
+	if w.exact {
+		return false
+	}
 	changed := w.changedAt(l, name)
 	recent := changed.IsZero() || changed.Add(clockSlack).After(w.survey.at.UTC())
 	w.survey.undecided = w.survey.undecided || recent

@@ -65,6 +65,7 @@ type Watch struct {
 	Thorough int64
 
 	ledger ledger
+	exact  bool // see TakeStock
 
 	settings Settings
 	listedAt time.Time

@@ -200,9 +200,10 @@ func (t *Feeds) SendFilesApart(name string, save table.Saver) {
 // SaltCut gives salts to the files of the cut that a feed has just begun. A cut from before format 0.8 is finished
 // without them, because its target may have some of its files already.
 func (t *Feeds) SaltCut(name string, save table.Saver) {
-	f := t.copyOf(name)
-	f.CutSalted = true
-	t.rows.Put(save, f)
+	if f := t.copyOf(name); !f.CutSalted {
+		f.CutSalted = true
+		t.rows.Put(save, f)
+	}
 }
 
 // active returns a copy of a feed if it is active.

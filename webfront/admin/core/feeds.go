@@ -2,6 +2,7 @@ package core
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/feeds"
 )
 
 // FeedList returns all feeds with the status of their owners. If an owner does not answer in time, it returns what this
@@ -38,7 +40,8 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 	var wg panics.WaitGroup
 	for _, m := range a.Pool.Members() {
 		knowsMore := slices.ContainsFunc(out, func(f adminapi.FeedStatus) bool {
-			return f.Owner == m.ID || f.LegalHolds != "" && m.State == adminapi.StateLeader
+			// Each node checks its own directories, and the leader checks the holds.
+			return f.Owner == m.ID || m.State != adminapi.StateDown && f.Adapter != feeds.SyslogAdapter
 		})
 		if m.ID == a.Options.Node || m.HTTPS == "" || !knowsMore {
 			continue
@@ -63,15 +66,25 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 				out[i] = seen
 			}
 		}
-		for _, list := range owners { // the leader checks the holds, whoever owns the feed
-			for _, seen := range list {
-				if seen.Feed == f.Feed {
-					out[i].HoldsChecked = max(out[i].HoldsChecked, f.HoldsChecked, seen.HoldsChecked)
-				}
+		addFindings(&out[i], &f)
+		for _, node := range slices.Sorted(maps.Keys(owners)) {
+			for _, seen := range owners[node] {
+				addFindings(&out[i], &seen)
 			}
 		}
 	}
 	return out
+}
+
+// addFindings adds to the status of a feed what another node than its owner has checked.
+func addFindings(to, seen *adminapi.FeedStatus) {
+	if seen.Feed != to.Feed {
+		return
+	}
+	to.HoldsChecked = max(to.HoldsChecked, seen.HoldsChecked)
+	if to.WrongFiles == 0 && seen.WrongFiles > 0 {
+		to.NoteWrongFiles(seen.WrongFiles, seen.FilesError)
+	}
 }
 
 // checkArchiving refuses a compliance configuration for this pool whose feed would not work.

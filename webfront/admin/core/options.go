@@ -221,6 +221,11 @@ type FeedOps struct {
 	MoveWarning func(ctx context.Context, feed string, info *event.FeedInfo) string
 	// Holdings returns which deliveries of a feed this node has in its directories.
 	Holdings func(feed string) archivewatch.Holdings
+	// ReadStored reads what the archive of a feed really has, and records damage.
+	ReadStored func(ctx context.Context, feed *chat.Feed, r adminapi.StoredReader) error
+	// Stock and Chunk answer another node's ReadStored.
+	Stock func(ctx context.Context, feed string, events archivewatch.Range) (adminapi.ArchiveStock, error)
+	Chunk func(feed, name string, offset int64) (adminapi.ArchiveChunk, error)
 	// MayRetire returns a refusal while this node cannot allow the deletion of deliveries. It may be nil.
 	MayRetire func() error
 	// Mailbox returns the address with which the node signs in to one of its mail servers; "" if there is none.

@@ -46,9 +46,10 @@ var readWords = map[string]string{
 
 	"/feeds/{feed}/replay":     "Replayed the feed",
 	"/feeds/{feed}/replay/zip": "Replayed the feed",
-	"/feeds/{feed}/proof":      "Proved the feed",
-	"/feeds/{feed}/proof/zip":  "Proved the feed",
+	"/feeds/{feed}/proof":      "Began a proof of the feed",
+	"/feeds/{feed}/proof/zip":  "Downloaded a proof of the feed",
 	"/feeds/{feed}/texts":      "Got the texts for a proof of the feed",
+	"/feeds/{feed}/stored":     "Read the stored files of the feed",
 	"/feeds/{feed}/bucket":     "Read back the WORM storage of the feed",
 }
 

@@ -58,6 +58,10 @@ func NewZip(w http.ResponseWriter, name string) *Zip {
 // CopyTo also gives the bytes of the zip file to w. Call it before anything is written.
 func (z *Zip) CopyTo(w io.Writer) { z.buffer.Reset(io.MultiWriter(z.to, w)) }
 
+// BeforeFirstByte sets a function that must succeed before anything is sent. It is not called for an answer that fails
+// earlier.
+func (z *Zip) BeforeFirstByte(f func() error) { z.to.before = f }
+
 // Piece appends bytes to a file. The pieces of a file must follow each other.
 func (z *Zip) Piece(name string, piece []byte) error {
 	err := z.open(name)
@@ -89,9 +93,6 @@ func (z *Zip) open(name string) (err error) {
 	z.file, err = z.archive.CreateHeader(header)
 	return err
 }
-
-// Has reports whether a file was begun.
-func (z *Zip) Has(name string) bool { return z.names[name] }
 
 // Begun reports whether a part of the answer was sent.
 func (z *Zip) Begun() bool { return z.to.begun }
@@ -130,9 +131,15 @@ type response struct {
 	kind   string // media type
 	length string // in bytes; empty: not known
 	begun  bool
+	before func() error // may be nil
 }
 
 func (r *response) Write(b []byte) (int, error) {
+	if !r.begun && r.before != nil {
+		if err := r.before(); err != nil {
+			return 0, err
+		}
+	}
 	if guarded, ok := r.w.(interface{ Allowed() error }); ok {
 		if err := guarded.Allowed(); err != nil {
 			return 0, err

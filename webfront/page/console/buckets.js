@@ -88,7 +88,7 @@ export async function newLockedFeed() {
     const body = {
       ...rest,
       create: true,
-      options: { bucket, lock, lock_mode: mode, folder, files: files ? "true" : "" },
+      options: { bucket, lock, lock_mode: mode, folder, files: files ? undefined : "false" },
     };
     const set = (/** @type {boolean} */ whatIf) => send("PUT", at`/feeds/${name}`, body, { what_if: whatIf || null });
     const notes = coverageNotes(await set(true));
@@ -109,13 +109,21 @@ export async function newLockedFeed() {
   return formDialog(title, { fields: settings(buckets, added), values, submit: "Continue…", run });
 }
 
+/** @param {any} d a delivery with files @returns {string} the size of them all, not that of their list */
+function size(d) {
+  if (d.name.endsWith(".sha256")) {
+    return d.listed_bytes ? bytes(d.listed_bytes) : "Not recorded";
+  }
+  return d.sha256 ? bytes(d.bytes) : "Not recorded";
+}
+
 /** @param {any} f the feed */
 export function deliveries(f) {
   /** @type {import("./parts.js").Column[]} */
   const columns = [
     { title: "Delivered", cell: (d) => stamp(d.at) },
     { title: "Events", cell: (d) => `${number(d.first)} to ${number(d.last)}` },
-    { title: "Size", number: true, cell: (d) => (d.name ? el("span", { title: d.name }, bytes(d.bytes)) : "No file") },
+    { title: "Size", number: true, cell: (d) => (d.name ? el("span", { title: d.name }, size(d)) : "No file") },
   ];
   if (f.folder) {
     columns.push(
@@ -123,8 +131,8 @@ export function deliveries(f) {
       { title: "Version", cell: (d) => el("small", {}, d.version ?? "") },
     );
   }
-  const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
-    some(at`/feeds/${f.feed}/deliveries`, { skip, result_size: size });
+  const load = (/** @type {number} */ skip, /** @type {number} */ most) =>
+    some(at`/feeds/${f.feed}/deliveries`, { skip, result_size: most });
   return inform(
     `Deliveries of the feed ${f.feed}`,
     el("div", { class: "deliveries" }, paged("Deliveries", columns, load, "It has delivered nothing yet.")),
@@ -162,4 +170,5 @@ export async function checkBucket(name, period) {
       : banner("bad", `${read} read back, with ${count(faults.length, "finding")}.`),
     faults.length > 0 && table("Findings", columns, faults.slice(0, 500)),
   );
+  reload(); // the feed's state follows the findings
 }

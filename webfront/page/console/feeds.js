@@ -23,6 +23,7 @@ const states = {
   starting: ["Starting", "warn"],
   paused: ["Paused", "warn"],
   standby: ["Its node does not answer", "bad"],
+  damaged: ["Archive damaged", "bad"],
   failing: ["Failing", "bad"],
 };
 
@@ -40,10 +41,14 @@ async function show({ main, signal }) {
   /** @type {any[]} */
   const all = await get("/feeds", {}, signal);
   const whole = await Promise.all(all.map((f) => get(at`/feeds/${f.feed}`, {}, signal).catch(() => f)));
-  const hint =
-    "The audit log keeps everything, but no archive gets a copy. An administrator sets up WORM storage " +
-    "here, and other feeds with the command “parley feed set”.";
-  main.append(...(all.length > 0 ? whole.map(feed) : [empty("feed", "There are no feeds", hint)]));
+  const hint = "The audit log keeps everything, but no archive gets a copy.";
+  const howToAdd = may("feed.change")
+    ? "Feeds to a directory, a mail archive or a SIEM are added with the command “parley feed set”."
+    : "Only an administrator can add or change a feed, because a feed can deliver all messages to any place.";
+  main.append(
+    ...(all.length > 0 ? whole.map(feed) : [empty("feed", "There are no feeds", hint)]),
+    el("p", { class: "dim" }, howToAdd),
+  );
 }
 
 /** @param {any} f a feed @returns {boolean} whether it delivers messages */
@@ -51,6 +56,12 @@ const isArchive = (f) => f.adapter !== "syslog";
 
 /** @param {any} f a feed @returns {string[]} */
 const faults = (f) => [f.last_error, f.files_error, f.refused, f.holds_error].filter(Boolean);
+
+/** @param {any} f a feed */
+function stateBadge(f) {
+  const [word, tone] = states[f.state] ?? [f.state, "warn"];
+  return tone === "good" && faults(f).length > 0 ? badge("Faulty", "bad") : badge(word, tone);
+}
 
 const framingAdvice =
   "No framing was chosen, so the feed uses octet counting. Splunk, SC4S on ports 514 and 6514, Elastic’s TCP input " +
@@ -70,15 +81,11 @@ const holdStates = {
  * @param {any[]} all
  */
 export function feedTable(all) {
-  const state = (/** @type {any} */ f) => {
-    const [word, tone] = states[f.state] ?? [f.state, "warn"];
-    return tone === "good" && faults(f).length > 0 ? badge("Faulty", "bad") : badge(word, tone);
-  };
   /** @type {import("./parts.js").Column[]} */
   const columns = [
     { title: "Feed", cell: (f) => link(f.feed, ["feeds"]) },
     { title: "To", cell: (f) => (isArchive(f) ? "Archive" : "SIEM") },
-    { title: "State", cell: state },
+    { title: "State", cell: stateBadge },
     { title: "Events to deliver", cell: (f) => number(f.backlog), number: true },
     { title: "Oldest", cell: (f) => (f.backlog > 0 ? span(f.oldest_age_seconds) : ""), number: true },
   ];
@@ -105,7 +112,6 @@ const secondsOf = (text) =>
 
 /** @param {any} f */
 function feed(f) {
-  const [word, tone] = states[f.state] ?? [f.state, "warn"];
   const paused = f.state === "paused";
   const change = async (/** @type {string} */ verb, /** @type {object} */ body) => {
     await send("POST", at`/feeds/${f.feed}/${verb}`, body);
@@ -133,14 +139,14 @@ function feed(f) {
       "div",
       { class: "choices" },
       el("h2", {}, el("bdi", {}, f.feed)),
-      badge(word, tone),
+      stateBadge(f),
       el("span", { class: "grow" }),
       may("feed.pause") &&
         (paused ? action("Resume", () => change("resume", {}), { class: "main" }) : action("Pause…", pause)),
       isArchive(f) && action("Deliveries", () => deliveries(f)),
       may("feed.prove") && f.folder && action("Check the bucket…", () => checkBucket(f.feed, period())),
-      isArchive(f) && may("log.read") && action("Replay…", () => take(f.feed, "replay")),
-      isArchive(f) && may("feed.prove") && action("Prove…", () => take(f.feed, "proof")),
+      isArchive(f) && may("log.read") && action("Replay…", () => take(f, "replay")),
+      isArchive(f) && may("feed.prove") && action("Prove…", () => take(f, "proof")),
     ),
     paused && f.reason && banner("warn", el("span", {}, "Paused because: ", el("bdi", {}, f.reason))),
     ...faults(f).map((text) => banner("bad", text)),
@@ -178,17 +184,21 @@ const period = () => [
   { name: "until", label: "To", kind: "time", help: "Empty: up to the last one." },
 ];
 
-const zips = {
-  replay: ["Replay", "The files that the feed has delivered, written again from the audit log, byte for byte."],
-  proof: [
-    "Prove",
-    "The delivered files, with the pool’s signed proof that none is missing or altered. Whoever gets the zip checks it with parley-verify.",
-  ],
-};
+const replayText =
+  "The files that the feed has delivered, written again from the audit log, byte for byte. " +
+  "A delivery with a message that was erased since is left out, and named.";
 
-/** @param {string} name of the feed @param {keyof typeof zips} what */
-async function take(name, what) {
-  const [verb, text] = zips[what];
+/** @param {any} f the feed */
+const proofText = (f) =>
+  (f.adapter === "smtp"
+    ? "The mails that the feed has sent, written again from the audit log. The mail archive itself is not checked."
+    : "The files that the archive has now, with the pool’s signed proof of what was delivered.") +
+  " Whoever gets the zip checks it with parley-verify.";
+
+/** @param {any} f the feed @param {"replay" | "proof"} what */
+async function take(f, what) {
+  const name = f.feed;
+  const [verb, text] = what === "replay" ? ["Replay", replayText] : ["Prove", proofText(f)];
   const hint = el(
     "p",
     {},
@@ -203,5 +213,8 @@ async function take(name, what) {
     const closed = inform(title, outcome);
     downloadLink(at`/feeds/${name}/${what}/zip`, { ...chosen, purpose: purpose() }, outcome).click();
     await closed;
+    if (what === "proof") {
+      reload(); // a proof can find damage, or that it is repaired
+    }
   }
 }

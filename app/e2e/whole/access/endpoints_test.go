@@ -113,6 +113,7 @@ func adminEndpoints() []endpoint {
 		get("/feeds/{feed}/replay", anArchivedMessage, ""),
 		get("/feeds/{feed}/replay/zip", anArchivedMessage, ""),
 		get("/feeds/{feed}/proof/zip", anArchivedMessage, ""),
+		get("/feeds/{feed}/stored", anArchivedMessage, ""),
 		get("/feeds/{feed}/bucket", anArchivedMessage, ""),
 		get("/feeds/{feed}/texts", anArchivedMessage, "?{proven}"),
 	}

@@ -109,6 +109,7 @@ const adminRoutesWithoutContent = `
 	/data/import POST; /directory/import POST; /eligible GET; /endpoints GET POST; /endpoints/{endpoint} GET DELETE;
 	/feeds GET; /feeds/{feed} GET PUT DELETE; /feeds/{feed}/cut POST; /feeds/{feed}/pause POST; /feeds/{feed}/proof GET;
 	/feeds/{feed}/resume POST; /feeds/{feed}/retire POST; /node/feeds/{feed}/files GET; /downloads/{download} GET;
+	/node/feeds/{feed}/stock GET;
 	/feeds/{feed}/release POST; /feeds/{feed}/deliveries GET; /locked-buckets GET; /activity GET;
 	/rooms/{room}/past GET; /rooms/{room}/readers GET; /groups GET POST; /groups/{group} GET PATCH DELETE; /holds GET;
 	/messages/unsearched GET; /holds/{hold}/matter GET; /holds/{hold}/terms PUT; /holds/{hold}/marks POST;

@@ -39,6 +39,7 @@ var recordedRoutes = []recordedRoute{
 			withConversations + byCase},
 	{route: "GET /data/export", messages: true, variants: "level=user level=category level=roomdirectory" +
 		" level=content scope={category} start_date={then} files=false"},
+	{route: "GET /feeds/{feed}/stored", messages: true, variants: "whole=true check=true" + byOffset + byPeriod},
 	{route: "GET /feeds/{feed}/bucket", messages: true, variants: "whole=true check=true" + byOffset + byPeriod},
 	{route: "GET /feeds/{feed}/proof", variants: "since=1 size={head} texts=true" + byOffset},
 	{route: "GET /feeds/{feed}/proof/zip", messages: true, variants: byPeriod},

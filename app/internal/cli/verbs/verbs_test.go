@@ -97,7 +97,8 @@ var elsewhere = map[string]string{
 
 	"get /walls/{}/proof": "wall prove", "get /case/zip": "case export", "get /case/count": "none: the console counts before it downloads",
 	"get /feeds/{}/replay/zip": "feed replay, which writes a directory", "get /feeds/{}/proof/zip": "feed prove, which writes a directory",
-	"get /node/adapters":       "none: the console offers them",
+	"get /node/adapters":   "none: the console offers them",
+	"get /feeds/{}/stored": "feed prove", "get /node/feeds/{}/stock": "none: nodes ask each other",
 	"get /feeds/{}/deliveries": "feed deliveries", "get /feeds/{}/bucket": "feed prove", "get /locked-buckets": "none: the console offers them",
 	"get /node/keys": "none: nodes ask each other", "get /keys": "pool key list", "post /keys": "pool key rotate",
 	"get /keys/secrets": "pool key secrets", "get /single-sign-on": "doctor", "post /self/tokens": "token new",

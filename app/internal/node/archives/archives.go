@@ -23,7 +23,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
 	"parley/internal/base/symptom"
-	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/locked"
 	"parley/internal/storage/takeover"
@@ -54,10 +53,10 @@ type Archives struct {
 		server compliance.MailServer
 		err    error
 	}
-	AskHoldings func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
-	Members     func() []adminapi.Member
-	Peers       Peers
-	Drained     *atomic.Bool // of this node
+	Nodes   OtherNodes
+	Members func() []adminapi.Member
+	Peers   Peers
+	Drained *atomic.Bool // of this node
 
 	Feeds  *compliance.Feeds
 	Locked *locked.Archive
@@ -65,6 +64,7 @@ type Archives struct {
 	takeover   *takeoverNode
 	wrongFiles *prometheus.GaugeVec
 	uncompared sync.Map // the set of feeds whose bucket has not answered a comparison since the start
+	stockDirs  sync.Map // by feed: the directories of its last Stock
 
 	mu      panics.Mutex
 	reports map[string]*feedReport    // by feed
@@ -170,9 +170,16 @@ func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offse
 // replayRefusal turns an error into a refusal if a retry, or another node, would have the same result.
 func replayRefusal(err error) error {
 	if errors.Is(err, compliance.ErrReplay) || errors.Is(err, compliance.ErrNoReplay) {
-		return chat.Refuse(chat.CodeConflict, "%v", err)
+		return refusedReplay{err}
 	}
 	return err
+}
+
+// refusedReplay is a refusal that keeps its cause.
+type refusedReplay struct{ error }
+
+func (e refusedReplay) Unwrap() []error {
+	return []error{chat.Refuse(chat.CodeConflict, "%v", e.error), e.error}
 }
 
 // Status returns this node's view of the compliance feeds.
@@ -180,8 +187,9 @@ func (a *Archives) Status() []adminapi.FeedStatus {
 	var out []adminapi.FeedStatus
 	for _, s := range a.Feeds.List() {
 		fs := adminapi.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
-			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
-			Untried: a.untried(s.Feed)}
+			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason,
+			Refused: s.Refused, Untried: a.untried(s.Feed)}
+		fs.NoteWrongFiles(a.wrongIn(s.Feed))
 		holds := a.holdStatus(s.Feed)
 		fs.LegalHolds, fs.HoldsError = holds.State, holds.Problem
 		fs.HeldFiles, fs.MissingHeldFiles = holds.Files, holds.Missing

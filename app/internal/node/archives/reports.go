@@ -25,16 +25,33 @@ type fileReport struct {
 type feedReport struct {
 	directories *fileReport // nil: not checked yet
 	bucket      fileReport
-	progress    progress // of the check of the directories
+	damage      fileReport // that the audit log has recorded
+	progress    progress   // of the check of the directories
+}
+
+// parts returns the reports that have something to say. Recorded damage mostly repeats the findings of the regular
+// checks, which have the better advice.
+func (r *feedReport) parts() []*fileReport {
+	parts := []*fileReport{&r.bucket}
+	if r.directories != nil {
+		parts = append(parts, r.directories)
+	}
+	if !slices.ContainsFunc(parts, func(part *fileReport) bool { return part.count >= r.damage.count }) {
+		parts = append(parts, &r.damage)
+	}
+	return parts
 }
 
 // wrong returns the number of wrong files, and one line about them.
 func (r *feedReport) wrong() (count int, text string) {
-	count, texts := r.bucket.count, r.bucket.texts
-	if r.directories != nil {
-		count, texts = count+r.directories.count, slices.Concat(texts, r.directories.texts)
+	var texts []string
+	for _, part := range r.parts() {
+		if part != &r.damage {
+			count += part.count
+		}
+		texts = append(texts, part.texts...)
 	}
-	return count, strings.Join(texts, "; ")
+	return max(count, r.damage.count), strings.Join(texts, "; ")
 }
 
 // reportOf needs mu.
@@ -53,11 +70,13 @@ func (a *Archives) progressOf(feed string) *progress {
 
 // report changes what is known of a feed's files, and logs new findings.
 func (a *Archives) report(feed string, change func(*feedReport)) {
+	fd, _ := a.Pool.State().Feed(feed)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r := a.reportOf(feed)
 	_, before := r.wrong()
 	change(r)
+	r.damage = damageReport(&fd)
 	count, text := r.wrong()
 	a.wrongFiles.WithLabelValues(feed).Set(float64(count))
 	switch {
@@ -69,12 +88,33 @@ func (a *Archives) report(feed string, change func(*feedReport)) {
 	}
 }
 
-// wrongIn returns what is wrong with the files of a feed.
-func (a *Archives) wrongIn(feed string) string {
+// wrongIn returns the number of a feed's wrong files, and what is wrong. A directory that this node cannot use is a
+// fault of the node, and not of the archive.
+func (a *Archives) wrongIn(feed string) (count int, text string) {
+	if fd, _ := a.Pool.State().Feed(feed); fd.Damage.Files > 0 || a.hasDamage(feed) {
+		a.report(feed, func(*feedReport) {}) // the jobs would follow only after some seconds
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	_, text := a.reportOf(feed).wrong()
-	return text
+	r := a.reportOf(feed)
+	count, text = r.wrong()
+	if r.directories != nil && r.directories.unusable != nil {
+		count = max(r.bucket.count, r.damage.count)
+	}
+	return count, text
+}
+
+func (a *Archives) hasDamage(feed string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.reportOf(feed).damage.count > 0
+}
+
+func (a *Archives) hasDirectoryFindings(feed string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	directories := a.reportOf(feed).directories
+	return directories == nil || directories.count > 0
 }
 
 // Holdings returns which deliveries of a feed this node has found in its directories. It reads no file.
@@ -123,7 +163,9 @@ func (a *Archives) wrongFilesOf(expected []string, dirs map[string]string) error
 		if r.progress.stalled() {
 			problems = append(problems, stalledCheck(feed, dirs[feed]))
 		}
-		problems = slices.Concat(problems, r.bucket.problems(feed), r.directories.problems(feed))
+		for _, part := range r.parts() {
+			problems = append(problems, part.problems(feed)...)
+		}
 	}
 	isUnchecked := func(feed string) bool { return a.reportOf(feed).directories == nil }
 	if len(problems) == 0 && slices.ContainsFunc(expected, isUnchecked) {

@@ -22,9 +22,9 @@ func feedProblem(feed, kind, text string, cause error) error {
 	return symptom.Tag(fmt.Errorf("feed %s: %s", feed, text), about)
 }
 
-// problems returns what a report has for the health check. r may be nil.
+// problems returns what a report has for the health check.
 func (r *fileReport) problems(feed string) []error {
-	if r == nil || len(r.texts) == 0 {
+	if len(r.texts) == 0 {
 		return nil
 	}
 	kind := symptom.Files

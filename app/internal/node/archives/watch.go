@@ -37,18 +37,31 @@ type directoryWatch struct {
 	findings *archivewatch.Findings // that were last reported
 	foundAt  time.Time
 	nextAsk  time.Time
+
+	nextRecheck time.Time
 }
 
 func (a *Archives) watchDirectories(feed string) jobs.Func {
-	w := &directoryWatch{Archives: a, feed: feed, files: archivewatch.New(a.Views.Receipts.Rows, feed),
+	w := &directoryWatch{Archives: a, feed: feed, files: a.newWatch(feed),
 		progress: a.progressOf(feed), mends: map[archivewatch.Range]string{}}
 	w.files.ReadEvery = a.Config.Scrub.Every
 	w.files.Progress = w.progress.note
-	w.files.Timelines = func(ctx context.Context, dir string) ([]uint64, error) {
-		return destination.Place{Dir: dir}.Timelines(ctx)
-	}
 	w.loadPlace()
 	return w.run
+}
+
+func (a *Archives) newWatch(feed string) *archivewatch.Watch {
+	w := archivewatch.New(a.Views.Receipts.Rows, feed)
+	w.Timelines = func(ctx context.Context, dir string) ([]uint64, error) {
+		return destination.Place{Dir: dir}.Timelines(ctx)
+	}
+	return w
+}
+
+func (a *Archives) watchSettings(feed, dir string) archivewatch.Settings {
+	state := a.Pool.State()
+	fd, _ := state.Feed(feed)
+	return archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired}
 }
 
 // run fails if the files cannot be checked. What a check finds is no failure of the job.
@@ -75,7 +88,9 @@ func (w *directoryWatch) run(ctx context.Context) error {
 	} else if isDue {
 		w.reportFindings(ctx, dir)
 	}
-	return errors.Join(found.Unreadable, w.savePlace())
+	err = errors.Join(found.Unreadable, w.savePlace(), w.recheck(ctx))
+	w.report(w.feed, func(*feedReport) {}) // a proof on any node may have changed the damage
+	return err
 }
 
 func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivewatch.Findings, error) {
@@ -88,10 +103,7 @@ func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivew
 	if err := w.guardDirectory(ctx, dir); err != nil {
 		return nil, err
 	}
-	state := w.Pool.State()
-	fd, _ := state.Feed(w.feed)
-	settings := archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired}
-	return w.files.Look(ctx, settings, min(head.At, w.Now())) // the log time may be ahead
+	return w.files.Look(ctx, w.watchSettings(w.feed, dir), min(head.At, w.Now())) // the log time may be ahead
 }
 
 // guardDirectory returns an error if the present directory is not the feed's archive. An unwritable one is only noted.
@@ -169,7 +181,7 @@ func (w *directoryWatch) askOthers(ctx context.Context) map[event.NodeID]archive
 			continue
 		}
 		asking.Go(func() {
-			if answer, err := w.AskHoldings(ctx, m, w.feed); err == nil {
+			if answer, err := w.Nodes.FeedHoldings(ctx, m, w.feed); err == nil {
 				answers[i] = answer
 			}
 		})

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
@@ -106,7 +107,7 @@ func (a *API) showFeed(ctx context.Context, name string) (adminapi.Feed, error) 
 		out.Options[o.Name] = o.Value
 	}
 	if fd.At != 0 {
-		d := showDelivery(&fd.Last, fd.At)
+		d := adminapi.ShowDelivery(&fd.Last, fd.At)
 		out.LastAt, out.Folder, out.LastVersion, out.LockedUntil = d.At, d.Folder, d.Version, d.LockedUntil
 	}
 	if !fd.Configured() {
@@ -360,17 +361,26 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	if to == 0 || to > fd.Receipt {
 		to = fd.Receipt
 	}
-	if err := a.recordDeliveries(r, name, from, to); err != nil {
-		return err
+	out, buffer := answer.NewStream(w), make([]byte, piece)
+	// A replay that fails before its first file discloses nothing, and is not recorded. So the lines wait for one.
+	var waiting []adminapi.FeedFile
+	record := sync.OnceValue(func() error { return a.recordDeliveries(r, name, from, to) })
+	flush := func() error {
+		err := record()
+		for ; err == nil && len(waiting) > 0; waiting = waiting[1:] {
+			err = out.Add(waiting[0])
+		}
+		if err != nil {
+			return err
+		}
+		return out.Flush()
 	}
-	out := answer.NewStream(w)
-	if from > to {
-		return out.Object(adminapi.FeedFile{Ended: true})
-	}
-	buffer := make([]byte, piece)
-	err := replay(r.Context(), name, from, to, func(c adminapi.ReplayedCut) error {
-		for name, content := range c.All() {
-			if err := sendFile(out, name, content, buffer); err != nil {
+	send := func(c adminapi.ReplayedCut) error {
+		for file, content := range c.All() {
+			if err := flush(); err != nil {
+				return err
+			}
+			if err := sendFile(out, file, content, buffer); err != nil {
 				return err
 			}
 		}
@@ -378,15 +388,18 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 		if c.Name != "" {
 			end.SHA256 = fmt.Sprintf("%x", c.SHA256)
 		}
-		if err := out.Add(end); err != nil {
-			return err
+		if waiting = append(waiting, end); len(c.Files)+len(c.Contents) == 0 {
+			return nil
 		}
-		return out.Flush()
-	})
-	if err == nil {
-		err = out.Add(adminapi.FeedFile{Ended: true})
+		return flush()
 	}
-	return out.End(err)
+	if from <= to {
+		if err := replay(r.Context(), name, from, to, send); err != nil {
+			return out.End(err)
+		}
+	}
+	waiting = append(waiting, adminapi.FeedFile{Ended: true})
+	return out.End(flush())
 }
 
 func (a *API) listAdapters(w http.ResponseWriter, _ *http.Request) error {

@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"path"
 	"strings"
 
+	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
@@ -24,7 +24,7 @@ func (a *API) feedZipRoutes() []core.Route {
 		{Method: "GET", Path: "/feeds/{feed}/replay/zip", Right: roles.LogRead, Recorded: true, Zip: true, Params: period, Handle: a.replayZip,
 			Summary: "The files that a feed has delivered, written again from the log byte for byte, as one zip file"},
 		{Method: "GET", Path: "/feeds/{feed}/proof/zip", Right: roles.FeedProve, Recorded: true, Zip: true, Params: period, Handle: a.proving(a.proofZip),
-			Summary: "The same files with the proof that they are complete, as one zip file for parley-verify"},
+			Summary: "The files that a feed's archive stores, with their proof, as one zip file for parley-verify"},
 	}
 }
 
@@ -52,63 +52,49 @@ func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, er
 	return feed, from, to, err
 }
 
-func (a *API) replayInto(ctx context.Context, z *download.Zip, feed string, from, to event.Offset) error {
-	next := from // of the delivery that is being written
-	err := a.FeedOps.Replay(ctx, feed, from, to, func(c adminapi.ReplayedCut) error {
-		for name, content := range c.All() {
-			if err := z.Copy(name, content); err != nil {
-				return err
-			}
-		}
-		next = c.Last + 1
-		return nil
-	})
-	if fd, _ := a.Pool.State().Feed(feed); errors.Is(err, chat.ErrConflict) && fd.Info.Adapter != "external" {
-		if run, _ := a.Log.Read(next, 1); len(run) > 0 { // otherwise the refusal stays as it is
-			return chat.Refuse(chat.CodeConflict, "the delivery of %s cannot be written again, as happens when a text in it was erased later. Choose a period without it. "+
-				"The archive has its copy, which `parley feed prove` proves", run[0].At.UTC().Format("2 Jan 2006, 15:04 UTC"))
-		}
-	}
-	return err
-}
+// skippedFile says in a replay which deliveries it lacks.
+const skippedFile = "NOT-REPLAYED.txt"
 
 func (a *API) replayZip(w http.ResponseWriter, r *http.Request) error {
 	feed, from, to, err := a.delivered(r)
 	if err != nil {
 		return err
 	}
-	if err := a.recordDeliveries(r, feed, from, to); err != nil {
-		return err
+	z, files := download.NewZip(w, feed+".zip"), 0
+	z.BeforeFirstByte(func() error { return a.recordDeliveries(r, feed, from, to) })
+	err = a.FeedOps.Replay(r.Context(), feed, from, to, func(c adminapi.ReplayedCut) error {
+		for name, content := range c.All() {
+			files++
+			if err := z.Copy(name, content); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if skipped, ok := errors.AsType[*compliance.Skipped](err); ok && files > 0 {
+		warnSender(w, r, skipped.Error())
+		err = z.Piece(skippedFile, []byte(skipped.Error()+"\n"))
 	}
-	z := download.NewZip(w, feed+".zip")
-	return a.endZip(r, z, a.replayInto(r.Context(), z, feed, from, to))
+	return a.endZip(r, z, err)
 }
 
-// proofZip proves the files as the log gives them, because no node need have all that were delivered. They have the hashes in the receipts.
-// Those in a locked bucket are read from there.
+// proofZip has the files as the archive stores them. What is missing, altered or added there is so in the zip file too,
+// where parley-verify finds it.
 func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.Prover) error {
 	feed, from, to, err := a.delivered(r)
 	if err != nil {
 		return err
 	}
-	if err := a.recordDeliveries(r, feed, from, to); err != nil {
-		return err
-	}
-	ctx, z := r.Context(), a.newProofZip(w, r, feed+"-proof.zip")
+	ctx := r.Context()
 	proven, err := prover.Prove(ctx, feed, from, to, 0, 0)
 	if err != nil {
 		return err
 	}
+	z := a.newProofZip(w, r, feed+"-proof.zip")
+	z.BeforeFirstByte(func() error { return a.recordDeliveries(r, feed, from, to) })
 	p, err := proofInto(z, &proven)
-	if err != nil {
-		return a.endZip(r, z, err)
-	}
-	replayed := [][2]event.Offset{{p.First, p.Last}}
-	if proven.Locked {
-		replayed, err = a.bucketInto(ctx, z, feed, p.First, p.Last)
-	}
-	for i := 0; i < len(replayed) && err == nil; i++ { // first, so that a refusal can still be told
-		err = a.replayInto(ctx, z, feed, replayed[i][0], replayed[i][1])
+	if err == nil { // first, so that a refusal can still be told
+		err = a.storedInto(w, r, z, p)
 	}
 	if err == nil {
 		err = prover.Records(ctx, p.First, p.End, func(at event.Time, stored []byte) error {
@@ -116,10 +102,35 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 		})
 	}
 	if err == nil {
-		err = a.textsInto(ctx, z, prover, feed,
-			adminapi.ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}, len(replayed) > 0)
+		err = textsInto(ctx, z, prover, p)
 	}
 	return a.endZip(r, z, err)
+}
+
+// storedInto writes the stored files of a proof, and warns of what its verdict cannot show.
+func (a *API) storedInto(w http.ResponseWriter, r *http.Request, z *download.Zip, p *proof.Proof) error {
+	const mostWarnings = 5
+	var warnings []string
+	warn := func(line adminapi.BucketLine) error {
+		warning := line.Note
+		if line.Fault != nil {
+			warning = line.Fault.Name + " " + line.Fault.Text
+			if line.Fault.What == "archived" { // parley-verify would call the object missing
+				return chat.Refuse(chat.CodeConflict, "%s", warning)
+			}
+		}
+		if warning != "" && len(warnings) < mostWarnings {
+			warnings = append(warnings, warning)
+		}
+		return nil
+	}
+	fd, _ := a.Pool.State().Feed(p.Feed)
+	reader := adminapi.StoredReader{From: p.First, To: p.Last, File: z.Copy, Line: warn}
+	err := a.FeedOps.ReadStored(r.Context(), &fd, reader)
+	if len(warnings) > 0 {
+		warnSender(w, r, strings.Join(warnings, "; "))
+	}
+	return err
 }
 
 // into writes one file of a zip file.
@@ -147,18 +158,15 @@ func proofInto(z *download.Zip, proven *adminapi.FeedProof) (*proof.Proof, error
 	return p, cmp.Or(err, z.Piece(proof.FileKeys, b))
 }
 
-// textsInto writes the texts of a proof, its context, and with contents the files that users shared, as far as they still exist.
-func (a *API) textsInto(ctx context.Context, z *download.Zip, prover adminapi.Prover, feed string, of adminapi.ProvenRange, contents bool) error {
-	var shared []string
+// textsInto writes the texts of a proof, and its context.
+func textsInto(ctx context.Context, z *download.Zip, prover adminapi.Prover, p *proof.Proof) error {
 	if err := z.Piece(proof.FileTexts, nil); err != nil {
 		return err
 	}
-	err := prover.Texts(ctx, feed, of, func(x adminapi.ProofPiece) error {
+	of := adminapi.ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}
+	err := prover.Texts(ctx, p.Feed, of, func(x adminapi.ProofPiece) error {
 		switch {
-		case x.File != "":
-			if contents && !z.Has(path.Join(proof.SharedDir, x.File)) {
-				shared = append(shared, x.File)
-			}
+		case x.File != "": // it has come from the archive
 			return nil
 		case x.Recipients != nil:
 			return z.Piece(proof.FileRecipients, x.Recipients)
@@ -167,26 +175,5 @@ func (a *API) textsInto(ctx context.Context, z *download.Zip, prover adminapi.Pr
 		}
 		return z.Piece(proof.FileContext, x.Context)
 	})
-	err = cmp.Or(err, z.Piece(proof.FileContext, nil))
-	for i := 0; i < len(shared) && err == nil && a.Files != nil; i++ {
-		err = a.sharedInto(ctx, z, shared[i])
-	}
-	return err
-}
-
-func (a *API) sharedInto(ctx context.Context, z *download.Zip, name string) error {
-	id, _, _ := strings.Cut(name, ".")
-	if _, _, err := a.Files.Known(ctx, event.FileID(id)); err != nil { // it waits for the list of files
-		return err
-	}
-	f, exists, err := a.Files.Get(event.FileID(id))
-	if err != nil || !exists {
-		return err
-	}
-	content, err := a.Files.Open(ctx, &f)
-	if err != nil {
-		return err
-	}
-	defer content.Close() //nolint:errcheck // read only
-	return z.Copy(path.Join(proof.SharedDir, name), content)
+	return cmp.Or(err, z.Piece(proof.FileContext, nil))
 }

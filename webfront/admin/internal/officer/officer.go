@@ -21,7 +21,8 @@ func Routes(server *core.Server) []core.Route {
 	return a.followZips(slices.Concat(
 		a.contentPolicyRoutes(),
 		a.supervisionRoutes(), a.reviewRoutes(),
-		a.feedRoutes(), a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.holdRoutes(),
+		a.feedRoutes(), a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.storedRoutes(),
+		a.holdRoutes(),
 		a.matterRoutes(), a.supervisionProofRoutes(), a.downloadRoutes(),
 		a.wallRoutes(), a.proofRoutes(), a.caseRoutes(), a.wallProofRoutes(), a.overviewRoutes(),
 	))

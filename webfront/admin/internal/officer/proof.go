@@ -84,11 +84,11 @@ func (a *API) proveFeed(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if _, ok := a.Pool.State().Feed(feed); !ok {
 		return chat.Refuse(chat.CodeNotFound, "there is no feed %q", feed)
 	}
-	if err := a.RecordPolled(r, event.Disclosure{Name: feed}); err != nil {
-		return err
-	}
 	proven, err := p.Prove(r.Context(), feed, from, to, since, size)
 	if err != nil {
+		return err
+	}
+	if err := a.RecordPolled(r, event.Disclosure{Name: feed}); err != nil {
 		return err
 	}
 	return answer.JSON(w, http.StatusOK, proven)
