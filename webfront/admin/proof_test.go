@@ -101,7 +101,9 @@ func TestCase(t *testing.T) {
 		return string(data) + b[strings.Index(b, "\n"):]
 	}
 	const question = "/case?room=A&room=B&user=alice&since=2026-01-01T00:00:00Z&until=2026-01-31T23:59:59Z&format=CSV&option=guard%3Dtrue"
-	if got := body(question); got != "[A B] [alice] 2026-01-01T00:00:00.000000000Z 2026-01-31T23:59:59.000000000Z csv map[files:true guard:true]\n"+`{"ended":true}`+"\n" {
+	const asked = "[A B] [alice] 2026-01-01T00:00:00.000000000Z 2026-01-31T23:59:59.000000000Z csv " +
+		"map[files:true guard:true]\n"
+	if got := body(question); got != asked+`{"ended":true}`+"\n" {
 		t.Error(got)
 	}
 	last := func() event.Envelope {

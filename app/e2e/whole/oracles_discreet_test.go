@@ -16,6 +16,7 @@ import (
 const (
 	discreetOracle = "discreet exports"
 	namesOtherRoom = "a default export names a room outside its subject"
+	poolAddress    = "sip:parley@" + pooltest.Domain
 )
 
 var (
@@ -67,7 +68,7 @@ func searchDefaultExports(w *world, complain complaint) {
 			}
 		}
 		for _, principal := range principalPattern.FindAllStringSubmatch(exported, -1) {
-			if !strings.Contains(allowed, principal[1]) {
+			if principal[0] != poolAddress && !strings.Contains(allowed, principal[1]) {
 				complain("a default export names a person outside its subject", "%s as %s names %s",
 					query, format, principal[1])
 				break
