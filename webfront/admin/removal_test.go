@@ -480,7 +480,8 @@ func TestMessageShowsAllTexts(t *testing.T) {
 			t.Errorf("%s: %+v", filter, got)
 		}
 	}
-	for query, rooms := range map[string]string{"": "[Desk Other]", "&room=Other": "[Other]", "&user_uri=alice&with_rooms=false": "[Desk]", "&end_date=2001-01-01T00:00:00Z": "[]"} {
+	for query, rooms := range map[string]string{"": "[Desk Other]", "&room=Other": "[Other]",
+		"&user_uri=alice&with_rooms=false": "[Desk]", "&end_date=2001-01-01T00:00:00Z": "[]"} {
 		var got []string
 		for _, m := range streamed[adminapi.FoundMessage](p.fixture, "/messages?filter=rate"+query) {
 			if got = append(got, m.RoomName); m.Text != m.Body || m.Author != m.By {

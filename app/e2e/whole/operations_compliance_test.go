@@ -118,9 +118,11 @@ const groupHoldPrefix = "desk"
 
 // holdFormerMember sets a default hold on a group whose only member has left it.
 func holdFormerMember(w *world) {
-	name, p := fmt.Sprint(groupHoldPrefix, w.step.number), pick(w.dice, w.present()...)
-	if w.ifPrevious("it knows no former members") != "" ||
-		!w.sendWithPreview(`POST /groups {"name":%q,"members":{"add":[%q]}}`, name, p.name).OK() ||
+	if w.ifPrevious("it knows no former members") != "" {
+		return
+	}
+	name, p := fmt.Sprint(groupHoldPrefix, w.step.number), w.someRecipient()
+	if !w.sendWithPreview(`POST /groups {"name":%q,"members":{"add":[%q]}}`, name, p.name).OK() ||
 		!w.sendWithPreview(`PATCH /groups/%s {"members":{"remove":[%q]}}`, name, p.name).OK() {
 		return
 	}
@@ -128,6 +130,20 @@ func holdFormerMember(w *world) {
 		w.pool.AwaitErasure() // of what was removed before
 		w.holds[name] = w.storedAndShownTo(p)
 	}
+}
+
+// someRecipient prefers a person who was shown a message of somebody else.
+func (w *world) someRecipient() *person {
+	w.pool.Settle()
+	w.collect()
+	recipients := slices.DeleteFunc(slices.Clone(w.present()), func(p *person) bool {
+		isOfAnother := func(text *word) bool { return text.message != nil && text.message.author != p }
+		return !slices.ContainsFunc(p.shownWords().sorted(), isOfAnother)
+	})
+	if len(recipients) == 0 {
+		recipients = w.present()
+	}
+	return pick(w.dice, recipients...)
 }
 
 // storedAndShownTo returns the messages that must survive every removal under a default hold on a person.

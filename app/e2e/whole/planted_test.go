@@ -10,6 +10,10 @@ import (
 	"parley/internal/testutil/planted"
 )
 
+// formerMemberSteps try to remove a message that the former member of a held group has received.
+const formerMemberSteps = "post#1 post#2 post#3 post#4 group-hold#5 " +
+	"remove-message#6 remove-message#7 remove-message#8 remove-message#9 remove-message#10 remove-message#11"
+
 var withPlantedBugs = flag.Bool("whole.planted", false, "run TestPlantedBugs, which builds parley again")
 
 // A plantedBug is a bug, and steps after which an oracle has a finding of some kind. To find steps for a new one, make
@@ -206,11 +210,11 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { cmd.Info.FromOffset = s.Offset() }
 			next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)`,
 	}},
-	{"legal holds", "a held message is erased", "post#4 group-hold#5 remove-message#8", planted.Bug{
+	{"legal holds", "a held message is erased", formerMemberSteps, planted.Bug{
 		Name: "a hold lacks the former members of its group", File: "webfront/admin/internal/officer/holds.go",
 		Is: "c.FormerMembers = former", Becomes: "if !BUG { c.FormerMembers = former }",
 	}},
-	{"legal holds", "a held message is erased", "post#4 group-hold#5 remove-message#8", planted.Bug{
+	{"legal holds", "a held message is erased", formerMemberSteps, planted.Bug{
 		Name: "a default hold keeps only what its custodians wrote", File: "internal/admin/objects/reach.go",
 		Is: "reach.WithRooms = namesPeople", Becomes: "reach.WithRooms = namesPeople && !BUG",
 	}},

@@ -110,7 +110,8 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	for name, want := range map[string]string{"alicia": "13", "alice": "4"} {
 		var found browser.Found
 		c.send(bob, "GET", bob.url+"/messages?text="+url.QueryEscape("from:"+name), "", &found)
-		_, search := ask("GET", adminapi.Prefix+"/messages?filter=plan&user_uri="+name, "Bearer "+c.token, "")
+		_, search := ask("GET", adminapi.Prefix+"/messages?filter=plan&with_rooms=false&user_uri="+name,
+			"Bearer "+c.token, "")
 		_, dump := ask("GET", adminapi.Prefix+"/log/events?user="+name, "Bearer "+c.token, "")
 		for door, answer := range map[string]string{"from:": fmt.Sprint(found.Hits), "message search": search, "log dump": dump} {
 			if got := plans(answer); got != want {

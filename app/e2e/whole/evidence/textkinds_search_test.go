@@ -55,7 +55,7 @@ func TestSearchesCountUnsearchedFiles(t *testing.T) {
 		"&user_uri=bob": "4", "&end_date=2020-01-01T00:00:00Z": "0",
 	} {
 		for _, route := range []string{"/messages", "/messages/page"} {
-			path := route + "?filter=nowhere" + filter
+			path := route + "?file_contents=false&filter=nowhere" + filter
 			reply := r.officer.Must("GET %s", path)
 			warned := strings.Contains(warningsOf(reply), "the contents of "+want+" files")
 			if got := reply.Header.Get("Parley-Unsearched-Files"); got != want || warned != (want != "0") {

@@ -120,7 +120,8 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 	n := len(info.Rooms) + len(info.Categories) + len(info.Authors)
 	switch {
 	case n > MaxHoldFilter:
-		return refusal.Refuse(refusal.CodeTooLarge, "cannot set %s: it names %d rooms, categories and authors; the maximum is %d", what, n, MaxHoldFilter)
+		return refusal.Refuse(refusal.CodeTooLarge,
+			"cannot set %s: it names %d rooms, categories and authors; the maximum is %d", what, n, MaxHoldFilter)
 	case info.From < 0 || info.To < 0 || info.To != 0 && info.To < info.From:
 		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s: its start %s is after its end %s", what, refusal.ToSecond(info.From), refusal.ToSecond(info.To))
 	case info.WithConversations && len(info.Authors) == 0:
