@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -55,6 +56,13 @@ func (f *fixture) expectHeld(held bool, room event.RoomID, user string) {
 	if refused := strings.Contains(w.Body.String(), `"H1"`); refused != held || !refused && w.Code != 200 {
 		f.t.Errorf("messages of %s: want held = %t, got %d %s", user, held, w.Code, w.Body)
 	}
+}
+
+// raiseToNewestFormat also ends the search for stored forwards, during which each hold keeps all older messages.
+func (f *fixture) raiseToNewestFormat() {
+	f.t.Helper()
+	f.pool.RaiseFormat(f.t, event.NewestFormat)
+	f.pool.Must(f.t, importOrigin, &chatcmd.RecordForwards{Seen: f.head(), Scanned: f.head()})
 }
 
 func (f *fixture) remake(user string) {
@@ -171,7 +179,7 @@ func TestHoldWithConversationsFromBeforeTheUpgrade(t *testing.T) {
 	toAlice, toCarol := f.direct("bob", "alice", "one"), f.direct("bob", "carol", "two")
 	want[any](f, 200, "DELETE", "/users/carol", "")
 	f.pool.Advance(time.Second)
-	f.pool.RaiseFormat(t, event.NewestFormat)
+	f.raiseToNewestFormat()
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["carol"],"with_conversations":true}`)
 	f.expectHeld(true, toCarol, "bob")
 	f.expectHeld(false, toAlice, "bob")

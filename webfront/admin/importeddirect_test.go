@@ -100,7 +100,7 @@ func TestExistingHoldGetsImportedDirectMessages(t *testing.T) {
 	complete(0)
 	f.expectHeld(true, hers, "bob")
 
-	f.pool.RaiseFormat(t, event.NewestFormat)
+	f.raiseToNewestFormat()
 	want[any](f, 200, "PATCH", "/groups/Desk", `{"members":{"add":["dave","carol"]}}`)
 	f.expectHeld(true, unchanged, "bob")
 	f.expectHeld(false, renamed, "bob")
