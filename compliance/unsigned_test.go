@@ -402,7 +402,7 @@ func fieldsOf(t reflect.Type, prefix string) (out []string) {
 			inner = inner.Elem()
 		}
 		switch {
-		case !f.IsExported():
+		case !f.IsExported(), name == "-":
 		case f.Anonymous && name == "":
 			out = append(out, fieldsOf(inner, prefix)...)
 		case inner.Kind() == reflect.Struct:

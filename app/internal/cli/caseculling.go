@@ -29,7 +29,7 @@ func (f *cullingFlags) addTo(cmd *cobra.Command) {
 // addToQuery also passes an empty --filter on, which the node refuses: a script's unset variable must not produce all.
 func (f *cullingFlags) addToQuery(cmd *cobra.Command, q url.Values) {
 	if cmd.Flags().Changed("filter") {
-		q.Set("filter", f.filter)
+		q.Set("filter", spellOutList(f.filter))
 	}
 	if cmd.Flags().Changed("around") {
 		q.Set("around", strconv.Itoa(f.around))

@@ -5,17 +5,24 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/verbs"
 	"parley/internal/admin/objects"
+	"parley/internal/text/compliancequery"
+	"parley/internal/text/words"
 	"parley/projections/chat"
 )
 
 // askForWholeAnswer adds to the query of a verb the parameters without which a node of release 0.7 leaves out a part
 // of its answer.
 func askForWholeAnswer(v *verbs.Verb, query url.Values) {
+	takesLists := !query.Has("match_clause") && query.Get("case_sensitive") != "true"
+	if strings.HasPrefix(v.Path, "/messages") && query.Has("filter") && takesLists {
+		query.Set("filter", spellOutList(query.Get("filter")))
+	}
 	for _, o := range v.Options {
 		switch key := o.Key(); {
 		case o.Name == verbs.AllTexts.Name && !query.Has(key), o.Name == verbs.Via.Name && query.Has("csv"),
@@ -25,6 +32,17 @@ func askForWholeAnswer(v *verbs.Verb, query url.Values) {
 			objects.SpellOutReach(query, query.Has("user_uri"))
 		}
 	}
+}
+
+// spellOutList writes OR between the terms of a short list, because a node of release 0.7 demands all its lines in one
+// message. It leaves all other texts alone.
+func spellOutList(typed string) string {
+	list, err := compliancequery.ReadList(typed)
+	isShort := len(list.Terms) <= words.MaxQueryTerms && len(typed) <= words.MaxQueryBytes
+	if err != nil || len(list.Terms) < 2 || !isShort || slices.ContainsFunc(list.Terms, compliancequery.IsPattern) {
+		return typed
+	}
+	return list.Query().Text
 }
 
 // askForWholeHold adds the default reach to a request that gives a legal hold its first people, because a node of

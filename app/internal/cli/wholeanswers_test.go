@@ -27,3 +27,14 @@ func TestNodeOfThePreviousReleaseIsAskedForItsWholeAnswer(t *testing.T) {
 		node.mu.Unlock()
 	}
 }
+
+func TestAShortListIsSpelledOut(t *testing.T) {
+	for typed, want := range map[string]string{
+		"- heron\n- big osprey": "heron\nOR big osprey", "heron, osprey": "heron\nOR osprey",
+		"heron": "heron", "heron\n(osprey": "heron\n(osprey", "heron\n/o.prey/": "heron\n/o.prey/",
+	} {
+		if got := spellOutList(typed); got != want {
+			t.Errorf("%q is sent as %q, want %q", typed, got, want)
+		}
+	}
+}

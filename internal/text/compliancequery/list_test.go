@@ -42,9 +42,11 @@ func TestPastedLists(t *testing.T) {
 			if got := strings.Join(list.Terms, "|"); got != want || err != nil || list.Doubt != nil {
 				t.Errorf("%q is read as %q, want %q; %v, %v", text, got, want, err, list.Doubt)
 			}
-			again, err := ReadList(strings.Join(list.Terms, "\n")) // as a legal hold stores it
-			if err != nil || !slices.Equal(again.Terms, list.Terms) {
-				t.Errorf("%q is read again as %q, %v", list.Terms, again.Terms, err)
+			for _, between := range []string{"\n", betweenTerms} { // as a legal hold stores it, and a command sends it
+				again, err := ReadList(strings.Join(list.Terms, between))
+				if err != nil || !slices.Equal(again.Terms, list.Terms) {
+					t.Errorf("%q is read again as %q, %v", list.Terms, again.Terms, err)
+				}
 			}
 		}
 	}

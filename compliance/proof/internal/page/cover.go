@@ -216,6 +216,10 @@ func drawCulling(s *sheet, c Culled) {
 		drawRow(s, "Listed", markup("%s, with author and time in %s",
 			count(c.ListedMessages, "message", "messages"), link(culling.FileListed)))
 	}
+	if c.UnreadFiles > 0 {
+		drawRow(s, "Not searched", markup("%s that the server had not wholly read, named in %s",
+			count(c.UnreadFiles, "file", "files"), link(culling.FileUnsearched)))
+	}
 	if c.WithheldMessages > 0 {
 		drawRow(s, "Withheld", markup("%s, with recipients and reasons in %s",
 			count(c.WithheldMessages, "message", "messages"), link(culling.FilePrivilegeLog)))
