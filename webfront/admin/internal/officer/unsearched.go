@@ -7,7 +7,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/internal/front/filesearch"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
@@ -52,27 +51,12 @@ func (a *API) listUnsearched(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := a.recordUnsearched(r, scope, files); err != nil {
+	scope.Messages, scope.Details = false, true // the answer has names, and no texts
+	if err := a.RecordRead(r, scope); err != nil {
 		return err
 	}
 	if r.URL.Query().Get("csv") == "true" {
 		return download.Table(w, "unsearched.csv", desk.UnsearchedRows(files))
 	}
 	return answer.JSON(w, http.StatusOK, files)
-}
-
-// recordUnsearched records the messages whose files the answer names, or only the scope if they are too many.
-func (a *API) recordUnsearched(r *http.Request, scope event.Disclosure, files []adminapi.UnsearchedFile) error {
-	scope.Details = true
-	if len(files) > desk.MaxCounted {
-		return a.RecordRead(r, scope)
-	}
-	var shown []event.Hit
-	for i := range files {
-		hit := event.Hit{Room: files[i].Room, MessageID: files[i].MessageID}
-		if hit.MessageID != 0 && (len(shown) == 0 || shown[len(shown)-1] != hit) {
-			shown = append(shown, hit)
-		}
-	}
-	return a.RecordListed(r, scope, shown)
 }
