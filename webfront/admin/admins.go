@@ -35,7 +35,7 @@ func (a *API) adminRoutes() []core.Route {
 
 func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	c := core.CallerOf(r)
-	out := adminapi.Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
+	out := adminapi.Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}, Format: a.Pool.State().Format()}
 	// A browser tab with the console of release 0.7 hides features unless it gets these.
 	for _, header := range []string{"Parley-Follows-Downloads", "Parley-Format-06", "Parley-Format-07"} {
 		w.Header().Set(header, "true")

@@ -1098,6 +1098,11 @@ components:
           description: messages that are only listed; messages leaves them out
           format: int64
           type: integer
+        marked:
+          description: the first 1000 that are withheld for a legal hold's mark
+          items:
+            $ref: '#/components/schemas/CaseMark'
+          type: array
         messages:
           description: each correction and withdrawal counts
           format: int64
@@ -1109,6 +1114,11 @@ components:
           description: who wrote them
           format: int64
           type: integer
+        quotations:
+          description: the first 1000 that are withheld for repeating another
+          items:
+            $ref: '#/components/schemas/CaseMark'
+          type: array
         rooms:
           description: with these messages
           format: int64
@@ -1126,6 +1136,19 @@ components:
           description: single messages, with versions and quotations
           format: int64
           type: integer
+      type: object
+    CaseMark:
+      properties:
+        hold:
+          description: the legal hold that marks it
+          type: string
+        message_id:
+          format: int64
+          type: integer
+        room_id:
+          type: string
+        room_name:
+          type: string
       type: object
     Category:
       properties:
@@ -3086,6 +3109,11 @@ components:
         offset:
           format: int64
           type: integer
+        originals:
+          description: the messages that it forwards
+          items:
+            $ref: '#/components/schemas/Original'
+          type: array
         pinned:
           description: only of a first version
           type: boolean
@@ -4433,6 +4461,11 @@ components:
         offset:
           format: int64
           type: integer
+        originals:
+          description: the messages that it forwards
+          items:
+            $ref: '#/components/schemas/Original'
+          type: array
         reply_to:
           description: id of the message that this one answers
           format: int64
@@ -4780,6 +4813,77 @@ components:
           items:
             $ref: '#/components/schemas/Gain'
           type: array
+      type: object
+    Original:
+      properties:
+        at:
+          type: string
+        by:
+          type: string
+        earlier:
+          description: the versions before this one, oldest first
+          items:
+            $ref: '#/components/schemas/OriginalVersion'
+          type: array
+        files:
+          description: their names
+          items:
+            type: string
+          type: array
+        hidden:
+          description: an administrator has hidden it from users
+          type: boolean
+        left_out:
+          description: the reviewer may not see the message, so all else is empty
+          type: boolean
+        message_id:
+          format: int64
+          type: integer
+        more:
+          description: addresses of links and words of the RTF form that text lacks
+          items:
+            type: string
+          type: array
+        name:
+          description: of the author
+          type: string
+        room_id:
+          type: string
+        room_name:
+          type: string
+        text:
+          description: with the names of the mentioned people
+          type: string
+        title:
+          description: of a story
+          type: string
+        withdrawn:
+          description: its author has deleted it since
+          type: boolean
+      type: object
+    OriginalVersion:
+      properties:
+        at:
+          type: string
+        files:
+          description: their names
+          items:
+            type: string
+          type: array
+        message_id:
+          format: int64
+          type: integer
+        more:
+          description: addresses of links and words of the RTF form that text lacks
+          items:
+            type: string
+          type: array
+        text:
+          description: with the names of the mentioned people
+          type: string
+        title:
+          description: of a story
+          type: string
       type: object
     OtherWriter:
       properties:
@@ -6066,6 +6170,11 @@ components:
         offset:
           format: int64
           type: integer
+        originals:
+          description: the messages that it forwards
+          items:
+            $ref: '#/components/schemas/Original'
+          type: array
         pinned:
           description: now; not told for a moment of the past
           type: boolean
@@ -6195,6 +6304,11 @@ components:
         offset:
           format: int64
           type: integer
+        originals:
+          description: the messages that it forwards
+          items:
+            $ref: '#/components/schemas/Original'
+          type: array
         replaces:
           description: it is an edit of the version with this message_id
           format: int64
@@ -6248,6 +6362,9 @@ components:
     Self:
       properties:
         admin:
+          type: string
+        format:
+          description: format of the data that the pool writes, such as 0.8
           type: string
         may:
           description: actions that these roles allow
@@ -9505,11 +9622,18 @@ paths:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
+        - description: leave out content policies, their matches, blocked texts and reviews; with selected_only also what the people did as administrators
           in: query
           name: without_policy_matches
           schema:
             type: boolean
+            x-default: true
+        - description: withhold the messages that any active legal hold marks to withhold, and their quotations. false produces them, except for the marks of the hold that is exported; the audit log records that
+          in: query
+          name: withhold_marked
+          schema:
+            type: boolean
+            x-default: true
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -9545,24 +9669,26 @@ paths:
           name: format
           schema:
             type: string
-        - description: option of the format, as NAME=VALUE
+            x-default: csv
+        - description: option of the format, as NAME=VALUE; files=false leaves out the files
           in: query
           name: option
           schema:
             items:
               type: string
             type: array
-        - description: size of an earlier checkpoint, for a consistency proof
+        - description: size of an earlier checkpoint, for a consistency proof; it needs selected_only=false
           in: query
           name: earlier
           schema:
             format: int64
             type: integer
-        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
+        - description: 'reveal nothing of other rooms and people; false: the proof has all events of the period'
           in: query
           name: selected_only
           schema:
             type: boolean
+            x-default: true
         - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
           in: query
           name: version
@@ -9644,11 +9770,18 @@ paths:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
+        - description: leave out content policies, their matches, blocked texts and reviews; with selected_only also what the people did as administrators
           in: query
           name: without_policy_matches
           schema:
             type: boolean
+            x-default: true
+        - description: withhold the messages that any active legal hold marks to withhold, and their quotations. false produces them, except for the marks of the hold that is exported; the audit log records that
+          in: query
+          name: withhold_marked
+          schema:
+            type: boolean
+            x-default: true
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -9679,11 +9812,12 @@ paths:
             items:
               type: string
             type: array
-        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
+        - description: 'reveal nothing of other rooms and people; false: the proof has all events of the period'
           in: query
           name: selected_only
           schema:
             type: boolean
+            x-default: true
         - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
           in: query
           name: version
@@ -9759,11 +9893,18 @@ paths:
             items:
               type: string
             type: array
-        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them
+        - description: leave out content policies, their matches, blocked texts and reviews; with selected_only also what the people did as administrators
           in: query
           name: without_policy_matches
           schema:
             type: boolean
+            x-default: true
+        - description: withhold the messages that any active legal hold marks to withhold, and their quotations. false produces them, except for the marks of the hold that is exported; the audit log records that
+          in: query
+          name: withhold_marked
+          schema:
+            type: boolean
+            x-default: true
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -9799,24 +9940,26 @@ paths:
           name: format
           schema:
             type: string
-        - description: option of the format, as NAME=VALUE
+            x-default: csv
+        - description: option of the format, as NAME=VALUE; files=false leaves out the files
           in: query
           name: option
           schema:
             items:
               type: string
             type: array
-        - description: size of an earlier checkpoint, for a consistency proof
+        - description: size of an earlier checkpoint, for a consistency proof; it needs selected_only=false
           in: query
           name: earlier
           schema:
             format: int64
             type: integer
-        - description: tell nothing of other rooms and people; the pool's index proves that nothing is missing
+        - description: 'reveal nothing of other rooms and people; false: the proof has all events of the period'
           in: query
           name: selected_only
           schema:
             type: boolean
+            x-default: true
         - description: 'has no effect: the answer always has the newest format. For the same from a node of 0.7, give 7'
           in: query
           name: version
@@ -9848,7 +9991,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: An eDiscovery export as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted
+      summary: An eDiscovery export as one zip file, with a page for browsers. If the rest cannot be written, the connection is aborted
       tags:
         - Case
       x-recorded: true
@@ -10741,6 +10884,7 @@ paths:
           name: files
           schema:
             type: boolean
+            x-default: true
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -17729,11 +17873,12 @@ paths:
             enum:
               - "3"
             type: string
-        - description: 'with since: of the time before the period, include only what decides who may read which room'
+        - description: 'of the time before the period, include only what decides who may read which room; false: all events since the pool began'
           in: query
           name: short
           schema:
             type: boolean
+            x-default: true
         - description: a new id of your choice, for GET /downloads/{download}
           in: query
           name: download

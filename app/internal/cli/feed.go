@@ -141,6 +141,9 @@ func (a *app) feedSetCmd() *cobra.Command {
 			}
 			c.Options = &all
 		}
+		if err := a.askForWholeFeed(cmd.Context(), args[0], &c); err != nil {
+			return shell.Failed("feed set", err)
+		}
 		return call(a, cmd.Context(), "feed set", f.Request(http.MethodPut, c, "feeds", args[0]), a.showFeed)
 	}
 	return cmd

@@ -403,6 +403,9 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 			r.v.Columns = o.Columns
 		}
 	}
+	if err := r.a.askForWholePolicy(ctx, &req); err != nil {
+		return shell.Failed(r.v.Words, err)
+	}
 	if err := r.confirm(ctx, req, arg); err != nil {
 		return err
 	}

@@ -11,6 +11,8 @@ type Self struct {
 	Admin event.Principal `json:"admin"`
 	Roles []string        `json:"roles"`
 	May   []roles.Action  `json:"may" doc:"actions that these roles allow"`
+
+	Format string `json:"format,omitempty" doc:"format of the data that the pool writes, such as 0.8"`
 }
 
 // Admin is an administrator with roles and allowed actions.

@@ -1,6 +1,6 @@
 package core
 
-// This file gives new feeds the shared files, and names the stored feeds and content policies that skip them.
+// This file names the stored feeds and content policies that skip shared files.
 
 import (
 	"fmt"
@@ -15,34 +15,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
-
-const optionFiles = "files"
-
-func optionOf(info *event.FeedInfo, name string) string {
-	if i := slices.IndexFunc(info.Options, func(o event.FeedOption) bool { return o.Name == name }); i >= 0 {
-		return info.Options[i].Value
-	}
-	return ""
-}
-
-func delivers(info *event.FeedInfo, kind event.Kind) bool {
-	return len(info.Kinds) == 0 || slices.Contains(info.Kinds, kind.String())
-}
-
-// needsFilesOption reports whether a feed can carry shared files, but only with its option for them.
-func (a *Server) needsFilesOption(info *event.FeedInfo) bool {
-	writesFiles := func(adapter adminapi.FeedAdapter) bool { return adapter.Name == info.Adapter && adapter.Files }
-	hasPlace := optionOf(info, "dir") != "" || optionOf(info, "bucket") != ""
-	return hasPlace && slices.ContainsFunc(a.FeedOps.Adapters, writesFiles) && !contents.Attaches(info)
-}
-
-// IncludeFiles writes into the settings of a new feed that it archives shared files, unless the administrator has
-// chosen otherwise, by the option or by kinds of events without uploads.
-func (a *Server) IncludeFiles(info *event.FeedInfo) {
-	if optionOf(info, optionFiles) == "" && delivers(info, event.KindFileUploaded) && a.needsFilesOption(info) {
-		info.Options = append(info.Options, event.FeedOption{Name: optionFiles, Value: "true"})
-	}
-}
 
 // ExistingFeeds returns the feeds of the log and of this node's configuration file. The state also has feeds that
 // were removed, or taken out of that file.
@@ -73,7 +45,7 @@ func (a *Server) WithoutFiles(r *http.Request) []adminapi.Finding {
 	}
 	feeds := a.ExistingFeeds(s)
 	archivesAllFiles := func(feed chat.Feed) bool {
-		copies := optionOf(&feed.Info, optionFiles) == "true" && delivers(&feed.Info, event.KindFileUploaded)
+		copies := filesOption(&feed) == "true" && adminapi.Delivers(&feed.Info, event.KindFileUploaded)
 		return feed.Archives("", "") && (copies || contents.Attaches(&feed.Info))
 	}
 	for _, feed := range feeds {
@@ -84,12 +56,16 @@ func (a *Server) WithoutFiles(r *http.Request) []adminapi.Finding {
 					"configuration files cannot archive shared files, so a purge destroys their only copy. Add a feed "+
 					"that does: `parley feed set NAME --adapter jsonl --option dir=DIRECTORY`", feed.Name)})
 			}
-		case optionOf(&feed.Info, optionFiles) != "true" && delivers(&feed.Info, event.KindPosted) &&
-			a.needsFilesOption(&feed.Info):
+		case filesOption(&feed) != "true" && adminapi.Delivers(&feed.Info, event.KindPosted) &&
+			adminapi.NeedsFilesOption(&feed.Info, a.FeedOps.Adapters):
 			found = append(found, feedWithoutFiles(&feed))
 		}
 	}
 	return found
+}
+
+func filesOption(feed *chat.Feed) string {
+	return adminapi.FeedOption(&feed.Info, adminapi.OptionFiles)
 }
 
 func policyWithoutFiles(policy *chat.ContentPolicy) adminapi.Finding {
@@ -103,11 +79,11 @@ func policyWithoutFiles(policy *chat.ContentPolicy) adminapi.Finding {
 
 func feedWithoutFiles(feed *chat.Feed) adminapi.Finding {
 	text := fmt.Sprintf("feed %s does not archive shared files", feed.Name)
-	if optionOf(&feed.Info, optionFiles) == "false" {
+	if filesOption(feed) == "false" {
 		return adminapi.Finding{Check: "feeds", OK: true, Text: text + ", on purpose"}
 	}
 	cure := fmt.Sprintf("parley feed set %s --option files=true", feed.Name)
-	if !delivers(&feed.Info, event.KindFileUploaded) {
+	if !adminapi.Delivers(&feed.Info, event.KindFileUploaded) {
 		kinds := append(slices.Clone(feed.Info.Kinds), event.KindFileUploaded.String())
 		cure += " --kind " + strings.Join(kinds, ",")
 	}

@@ -241,8 +241,8 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 			i.Kinds = append(i.Kinds, objects.Lower(k))
 		}
 	}
-	if !fd.Configured() {
-		a.IncludeFiles(i)
+	if !fd.Configured() && adminapi.GetsFilesOption(i, a.FeedOps.Adapters) {
+		i.Options = append(i.Options, event.FeedOption{Name: adminapi.OptionFiles, Value: "true"})
 	}
 	switch {
 	case c.Every != nil:
