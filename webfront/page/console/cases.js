@@ -2,7 +2,7 @@
 
 import { el } from "../client/base/dom.js";
 import { dayFields } from "./days.js";
-import { linkButton, withConversations, withMatches, withRooms } from "./deskparts.js";
+import { linkButton, reachOf, valuesOf, withConversations, withMatches, withRooms } from "./deskparts.js";
 import { exportFields, exportForm } from "./exportform.js";
 import { remember } from "./links.js";
 import { card, heading, later, plain } from "./parts.js";
@@ -32,66 +32,50 @@ const ofEverybody = (values) => !values.user?.length;
  * @param {Record<string, any>} values of the form
  */
 function scope(values) {
-  const { user, room, filter, format, policy_matches: matches } = values;
-  const direct = (values.with_conversations && !ofEverybody(values)) || null;
-  const defaults = { format: format === "csv" ? null : format, policy_matches: matches || null };
-  remember(["cases"], { ...values, ...defaults, with_conversations: direct, purpose: null });
-  const received = (values.with_rooms && !ofEverybody(values)) || null;
-  return { user, room, filter, with_rooms: received, with_conversations: direct };
+  const { user, room, filter } = values;
+  const reach = reachOf(values, user);
+  remember(["cases"], { ...values, ...reach, purpose: null });
+  return { user, room, filter, ...reach };
 }
 
 /** @param {import("./frame.js").View} view */
 function show({ main, query, signal }) {
   const [since, until] = [query.get("since") ?? "", query.get("until") ?? ""];
-  const { chosen, result, outcome } = exportForm({
-    fields: [
-      {
-        name: "user",
-        label: "People",
-        kind: "list",
-        suggest: "members",
-        help: "What they did and wrote, also under earlier addresses. Of a group: its members now. Empty: everybody.",
-      },
-      { ...withRooms, implied: ofEverybody },
-      { ...withConversations, implied: (values) => values.with_rooms || ofEverybody(values) },
-      {
-        name: "room",
-        label: "Rooms",
-        kind: "list",
-        suggest: "rooms",
-        help: "By their present or earlier names. Empty: all rooms.",
-      },
-      {
-        name: "filter",
-        label: "Terms",
-        help: termsHelp + " Messages far from any hit are only listed, without their text. Empty: all messages.",
-      },
-      exportFields.withholdRooms,
-      withMatches,
-      ...dayFields("since", "until", [since, until]),
-      exportFields.format,
-      exportFields.purpose,
-      exportFields.selectedOnly,
-      { ...exportFields.around, more: true },
-    ],
-    values: {
-      user: query.getAll("user"),
-      room: query.getAll("room"),
-      filter: query.get("filter"),
-      around: query.get("around"),
-      withhold_room: query.getAll("withhold_room"),
-      format: query.get("format") ?? "csv",
-      since,
-      until,
-      selected_only: query.get("selected_only") ?? true,
-      with_rooms: query.get("with_rooms") ?? true,
-      with_conversations: query.get("with_conversations"),
-      policy_matches: query.get("policy_matches"),
-      purpose: query.get("purpose") ?? purpose(),
+  /** @type {import("./fields.js").Field[]} */
+  const fields = [
+    {
+      name: "user",
+      label: "People",
+      kind: "list",
+      suggest: "members",
+      help: "Also under earlier addresses. Of a group: its members during the period. Empty: everybody.",
     },
-    scope,
-    signal,
-  });
+    { ...withRooms, implied: ofEverybody },
+    { ...withConversations, implied: (values) => values.with_rooms || ofEverybody(values) },
+    {
+      name: "room",
+      label: "Rooms",
+      kind: "list",
+      suggest: "rooms",
+      help: "By their present or earlier names. Empty: all rooms.",
+    },
+    {
+      name: "filter",
+      label: "Terms",
+      kind: "lines",
+      help: termsHelp + " Messages far from any hit are only listed, without their text. Empty: all messages.",
+    },
+    exportFields.withholdRooms,
+    exportFields.withholdMarked,
+    withMatches,
+    ...dayFields("since", "until", [since, until]),
+    exportFields.format,
+    exportFields.purpose,
+    exportFields.selectedOnly,
+    { ...exportFields.around, more: true },
+  ];
+  const values = { purpose: purpose(), ...valuesOf(fields, query) };
+  const { chosen, result, outcome } = exportForm({ fields, values, scope, signal });
   const about = "One zip file with conversations, files and their proof. It opens in any browser, without this server.";
   main.append(
     heading("eDiscovery exports", about),

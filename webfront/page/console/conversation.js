@@ -145,7 +145,7 @@ export async function showConversation(view) {
   const size = thread ? threadPage : roomPage;
   const here = ["search", "room", room.id];
   const part = async (/** @type {object} */ where) => {
-    const asked = { ...where, thread, at: moment, result_size: size, all_texts: true };
+    const asked = { ...where, thread, at: moment, result_size: size };
     return /** @type {Said[]} */ ((await look(at`/rooms/${room.id}/conversation`, asked, signal)).rows);
   };
   const item = (/** @type {Said} */ m) => {

@@ -9,7 +9,7 @@ import { href } from "./links.js";
 import { drawOriginals } from "./originals.js";
 import { action, badge, banner, bytes, link, plain } from "./parts.js";
 import { purpose } from "./purpose.js";
-import { address, at, may, some } from "./request.js";
+import { address, at, may, sentence, some } from "./request.js";
 
 /**
  * @typedef {import("../client/base/dom.js").Child} Child
@@ -67,6 +67,19 @@ export const withConversations = {
   implied: (form) => form.with_rooms,
 };
 
+/**
+ * reachOf returns the two switches above as a request has them. They mean nothing without people, and
+ * with_conversations alone would select less than with_rooms, which includes it.
+ * @param {Record<string, any>} values of a form @param {string[] | undefined} people
+ * @returns {{with_rooms?: boolean, with_conversations?: boolean}}
+ */
+export function reachOf({ with_rooms: rooms, with_conversations: conversations }, people) {
+  if (!people?.length) {
+    return {};
+  }
+  return rooms ? { with_rooms: true } : { with_rooms: false, with_conversations: Boolean(conversations) };
+}
+
 /** @type {import("./fields.js").Field} */
 export const withMatches = {
   name: "policy_matches",
@@ -82,11 +95,7 @@ export const withMatches = {
  * @param {string} text
  */
 export const warningText = (text) =>
-  text[0].toUpperCase() +
-  text
-    .slice(1)
-    .replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`)
-    .replace(/add --without-policy-matches, .*? API/u, `turn off “${withMatches.label}”.`);
+  sentence(text.replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”`));
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));

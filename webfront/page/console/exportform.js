@@ -3,19 +3,22 @@
 import { el, fill } from "../client/base/dom.js";
 import { contentsOf } from "./casecontents.js";
 import { endOf, startOf } from "./days.js";
+import { beyondDefaults, defaultsOf } from "./described.js";
 import { warningText } from "./deskparts.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
-import { banner, bytes, count, facts, number } from "./parts.js";
+import { markedMessages } from "./markedlists.js";
+import { action, banner, bytes, count, facts, number } from "./parts.js";
 import { get, Problem } from "./request.js";
+import { showUnsearched } from "./unsearched.js";
 
 /**
  * @typedef {Record<string, any>} Values
  * @typedef {{messages: number, rooms: number, people: number, files: number, file_bytes: number, withheld?: number,
- *   hits?: number, listed?: number, withheld_messages?: number, notes?: string}} Count
+ *   hits?: number, listed?: number, withheld_messages?: number, notes?: string,
+ *   marked?: import("./markedlists.js").Named[], quotations?: import("./markedlists.js").Named[],
+ *   unsearched?: import("./unsearched.js").Unsearched[]}} Count
  */
-
-const version = 7; // of the format: the newest, as the command asks for
 
 const formats = [
   ["csv", "CSV, for spreadsheets"],
@@ -43,6 +46,12 @@ export const exportFields = {
     help:
       "Such as privileged conversations. " +
       "The export counts their messages, and has neither their names nor their content.",
+  },
+  withholdMarked: {
+    name: "withhold_marked",
+    label: "Withhold what legal holds mark",
+    kind: "switch",
+    help: "Such as privileged messages. The export names no other hold. The audit log records if you turn this off.",
   },
   format: {
     name: "format",
@@ -73,7 +82,7 @@ export const exportFields = {
  * the count away.
  * @param {object} options
  * @param {import("./fields.js").Field[]} options.fields
- * @param {Values} options.values at the start
+ * @param {Values} options.values at the start, besides the defaults of the server
  * @param {(values: Values) => Values} options.scope returns the parameters that choose the messages
  * @param {() => Values} [options.described] returns the parameters that the server adds by itself
  * @param {AbortSignal} options.signal
@@ -92,27 +101,31 @@ export function exportForm({ fields, values, scope, described, signal }) {
       throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
     }
     const [messages, implied] = [scope(given), described?.()];
-    const asked = {
+    const all = {
       ...messages,
       around: messages.filter || implied?.filter ? given.around : null,
       withhold_room: given.withhold_room,
-      selected_only: given.selected_only || null,
-      without_policy_matches: !given.policy_matches || null,
+      withhold_marked: given.withhold_marked,
+      selected_only: given.selected_only,
+      without_policy_matches: !given.policy_matches,
       since,
       until,
       purpose: given.purpose,
-      version,
+      format: given.format,
     };
+    const { format, ...asked } = beyondDefaults("GET", "/case/zip", all);
     forget();
     const mine = choice;
     const n = await get("/case/count", asked, signal);
     if (mine === choice) {
-      const download = downloadLink("/case/zip", { ...asked, format: given.format }, outcome);
-      fill(result, ...counted(n, { ...asked, ...implied, format: given.format }, download));
+      const download = downloadLink("/case/zip", { ...asked, format }, outcome);
+      fill(result, ...counted(n, { ...all, ...implied }, download));
       result.scrollIntoView({ block: "nearest" });
     }
   };
-  const chosen = form({ label: "eDiscovery export", submit: "Count", fields, values, run });
+  const defaults = defaultsOf("GET", "/case/zip");
+  const start = { ...defaults, policy_matches: !defaults.without_policy_matches, ...values };
+  const chosen = form({ label: "eDiscovery export", submit: "Count", fields, values: start, run });
   chosen.addEventListener("input", forget);
   // Half a date has no value, so it causes no input event.
   chosen.addEventListener(
@@ -127,7 +140,7 @@ export function exportForm({ fields, values, scope, described, signal }) {
 
 /** @param {Count} n @param {Values} asked @param {Element} download */
 function counted(n, asked, download) {
-  const { hits = 0, listed = 0, withheld = 0, withheld_messages: single = 0 } = n;
+  const { hits = 0, listed = 0, withheld = 0, withheld_messages: single = 0, unsearched = [] } = n;
   const culled = Boolean(asked.filter) || single > 0;
   const contents = contentsOf({ ...asked, withholds_messages: single > 0 });
   return [
@@ -145,6 +158,15 @@ function counted(n, asked, download) {
           ["Authors", number(n.people)],
           ["Files", n.files > 0 ? `${number(n.files)}, with ${bytes(n.file_bytes)}` : "none"],
         ]),
+    !asked.withhold_marked &&
+      banner("bad", "It produces messages that legal holds mark to withhold, if there are any."),
+    markedMessages(n, asked.hold),
+    unsearched.length > 0 &&
+      el(
+        "div",
+        {},
+        action("List the unsearched files", () => showUnsearched(unsearched)),
+      ),
     el("h3", {}, "It contains"),
     el("ul", { class: "bullets" }, ...contents.map((line) => el("li", {}, line))),
     el("div", { class: "choices" }, download),

@@ -12,8 +12,8 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  * @property {string} name in the request
  * @property {string} [label]
  * @property {string} [help]
- * @property {"text" | "long" | "password" | "number" | "switch" | "choice" | "time" | "date" | "list" | "edits" |
- *   "file"} [kind]
+ * @property {"text" | "lines" | "long" | "password" | "number" | "switch" | "choice" | "time" | "date" | "list" |
+ *   "edits" | "file"} [kind]
  * @property {boolean} [required]
  * @property {string[][]} [choices] value and label
  * @property {import("./suggest.js").Source} [suggest]
@@ -168,6 +168,26 @@ function checkbox(start, attributes) {
   return { input, parts: [input], value, imply };
 }
 
+/**
+ * linesField looks and acts like a field of one line, but keeps the lines of a pasted list. Shift+Enter adds a line.
+ * @param {string} start @param {Record<string, any>} attributes
+ */
+function linesField(start, attributes) {
+  const area = el("textarea", { ...attributes, class: "lines", rows: 1, dir: "auto", spellcheck: "false" }, start);
+  const fit = () => {
+    area.rows = Math.min(area.value.split("\n").length, 8);
+  };
+  area.addEventListener("input", fit);
+  area.addEventListener("keydown", (e) => {
+    if (e.key === "Enter" && !e.shiftKey && !isInputMethodKey(e)) {
+      e.preventDefault();
+      area.form?.requestSubmit();
+    }
+  });
+  fit();
+  return area;
+}
+
 /** @param {string} time in RFC 3339 @returns {string} as a field of the type datetime-local has it, in UTC */
 function forInput(time) {
   const t = new Date(time);
@@ -198,6 +218,10 @@ function widget(field, start, readForm, attributes) {
       );
       const select = el("select", attributes, ...options);
       return one(select, () => select.value);
+    }
+    case "lines": {
+      const area = linesField(start ?? "", attributes);
+      return one(area, () => area.value.trim());
     }
     case "long": {
       const area = el("textarea", { ...attributes, rows: 3, dir: "auto" }, start ?? "");

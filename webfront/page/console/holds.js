@@ -3,7 +3,8 @@
 import { el } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
-import { leftOut, linkButton, look, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
+import { beyondDefaults, defaultsOf } from "./described.js";
+import { leftOut, linkButton, look, reachOf, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
 import { matterView, officer } from "./matter.js";
@@ -193,10 +194,8 @@ const covers = async (h, purpose) => (await counted(h, purpose)).amount;
 async function counted(h, purpose) {
   const { rooms: room = [], categories: category = [], start_date, end_date } = h;
   const user_uri = peopleOf(h);
-  const with_conversations = (h.with_conversations && user_uri.length > 0) || "";
-  const with_rooms = (h.with_rooms && user_uri.length > 0) || "";
-  const scope = { user_uri, with_conversations, with_rooms, room, category, start_date, end_date };
-  const question = { ...scope, all_texts: false, result_size: 0, purpose };
+  const scope = { user_uri, ...reachOf(h, user_uri), room, category, start_date, end_date };
+  const question = { ...scope, all_texts: false, file_contents: false, result_size: 0, purpose };
   try {
     const { total, warnings } = await look("/messages/page", question);
     return { amount: messages(total), warnings };
@@ -231,7 +230,7 @@ async function showHold(view, h) {
   const asCase = {
     user: h.groups ? ["hold:" + h.hold] : peopleOf(h),
     with_conversations: h.with_conversations || "",
-    with_rooms: String(h.with_rooms),
+    with_rooms: h.user_uri.length > 0 ? String(h.with_rooms) : "",
     room: h.categories.length > 0 ? [] : rooms,
     since,
     until,
@@ -329,6 +328,18 @@ async function groupOf(group) {
 }
 
 /**
+ * withTypedGroups replaces the names that the server has taken for groups by the ids of these groups.
+ * @param {Scope} h @param {{events: {authors?: string[]}[]}} foreseen the answer to what_if
+ * @returns {Promise<Scope>}
+ */
+async function withTypedGroups(h, { events }) {
+  const ids = events.flatMap((e) => e.authors ?? []).filter(isGroup);
+  const groups = await Promise.all(ids.map(groupOf));
+  const meant = (/** @type {string} */ u) => groups.find((g) => g.name.toLowerCase() === u.toLowerCase())?.group ?? u;
+  return { ...h, user_uri: h.user_uri?.map(meant) };
+}
+
+/**
  * preview shows what a hold would keep, and reports whether the user agrees. Each person has a count, so that a wrong address shows.
  * @param {string} name @param {Scope} h @param {any} old the hold before the change, if any @param {string} lost see narrowed
  * @param {Element[]} notes see coverageNotes
@@ -361,7 +372,7 @@ async function preview(name, h, old, lost, notes) {
     `${old ? "Change" : "Set"} the hold ${name}?`,
     { fields: [], submit: old ? "Change the hold" : "Set the hold", run: () => true, danger: Boolean(lost) },
     lost !== "" && banner("bad", `It lets go of messages: ${lost}. ${unheld}`),
-    ...leftOut(warnings).filter((note) => !note.textContent?.startsWith("Group ")), // a hold also keeps former members
+    ...leftOut(warnings),
     ...notes,
     shown,
     effect,
@@ -371,17 +382,20 @@ async function preview(name, h, old, lost, notes) {
 /** @param {View} view @param {any} [old] the hold that is changed */
 async function showForm({ main, query, signal }, old) {
   const run = async (/** @type {Values} */ v, /** @type {Values} */ changed) => {
-    const { hold: name = old?.hold, ...given } = old ? changed : v;
+    const { hold: name = old?.hold, with_rooms: rooms, with_conversations: direct, ...given } = old ? changed : v;
+    const reach = reachOf(v, v.user_uri);
     /** @type {Values} */
     const body = { ...given, ...(old ? { revision: old.revision } : { create: true }) };
     for (const [field, moment] of Object.entries({ start_date: startOf, end_date: endOf })) {
       body[field] &&= moment(body[field]);
     }
-    if (!v.user_uri?.length) {
-      delete body.with_rooms; // a hold on everybody keeps all that anybody received
+    if (!old?.user_uri.length) {
+      Object.assign(body, beyondDefaults("PUT", "/holds/{hold}", reach));
+    } else if (rooms !== undefined || direct !== undefined) {
+      Object.assign(body, reach);
     }
     const foreseen = await send("PUT", at`/holds/${name}`, body, { what_if: true });
-    const next = { ...old, ...body };
+    const next = await withTypedGroups({ ...old, ...body, ...reach }, foreseen);
     const lost = old ? await narrowed(old, next, (h) => where(h, 10)) : "";
     if (lost && !changed.remark) {
       const detail = `this change lets go of messages (${lost}): add why`;
@@ -394,9 +408,11 @@ async function showForm({ main, query, signal }, old) {
     }
   };
   const ends = periodOf(old?.start_date, old?.end_date);
+  const defaults = defaultsOf("PUT", "/holds/{hold}");
   const values = old
     ? {
         ...old,
+        ...(old.user_uri.length === 0 && defaults), // for its first people
         user_uri: old.user_uri.map((/** @type {string} */ u) =>
           isGroup(u) ? { principal: u, kind: "group", name: nameOf(old, u), exists: true } : u,
         ),
@@ -405,7 +421,7 @@ async function showForm({ main, query, signal }, old) {
         start_date: ends[0],
         end_date: ends[1],
       }
-    : { ...valuesOf(fields(), query), with_rooms: query.get("with_rooms") !== "false" };
+    : { ...defaults, ...valuesOf(fields(), query) };
   const view = form({
     fields: old ? [...fields(ends).slice(1), remark] : fields(),
     values,

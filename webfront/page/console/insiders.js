@@ -68,7 +68,8 @@ export function showInsiders({ main, query, signal }, address) {
   const run = async (/** @type {Record<string, string>} */ v) => {
     result.replaceChildren();
     const [path, period] = [at`/rooms/${v.room}/insiders`, { since: startOf(v.since), until: endOf(v.until) }];
-    const { rows, total, warnings } = await look(path, { ...period, result_size: most }, signal); // each request replays the log
+    // Each request replays the log.
+    const { rows, total, warnings } = await look(path, { ...period, result_size: most }, signal);
     remember(address, v);
     const list = pagesOf("Insiders", columns, rows, "Nobody could read it then.");
     const isPart = total > rows.length;

@@ -24,6 +24,10 @@ export class OpenMatter extends EventTarget {
   #stored = { terms: "", marks: [], exports: [] };
   #reads = 0;
   #lastReason = "";
+  /** @type {import("./markedlists.js").Named[]} the messages that an export withholds because they repeat a marked one */
+  #quotations = [];
+  /** What the quotations were counted for, and the way to stop that count. */
+  #count = { choices: "", running: new AbortController() };
 
   /** @param {string} hold @param {AbortSignal} signal */
   constructor(hold, signal) {
@@ -44,8 +48,30 @@ export class OpenMatter extends EventTarget {
     if (mine === this.#reads) {
       this.#stored = stored;
       this.dispatchEvent(new Event("change"));
+      this.#findQuotations();
     }
     return this;
+  }
+
+  /** findQuotations counts the export in the background, because only its plan knows the quotations. */
+  async #findQuotations() {
+    const { terms, marks } = this.#stored;
+    const choices = JSON.stringify([terms, marks]);
+    if (choices === this.#count.choices || !may("log.read")) {
+      return;
+    }
+    this.#count.running.abort();
+    const mine = { choices, running: new AbortController() };
+    this.#count = mine;
+    const signal = AbortSignal.any([this.signal, mine.running.signal]);
+    const ask = () => get("/case/count", { hold: this.hold, purpose: this.purpose }, signal);
+    // A released hold cannot be counted. Count itself says why it fails, and lists the quotations too.
+    const counted = marks.some((m) => m.mark === "withhold") ? await ask().catch(() => null) : null;
+    const quotations = counted?.quotations ?? [];
+    if (mine === this.#count && JSON.stringify(quotations) !== JSON.stringify(this.#quotations)) {
+      this.#quotations = quotations;
+      this.dispatchEvent(new Event("change"));
+    }
   }
 
   /**
@@ -98,8 +124,8 @@ export class OpenMatter extends EventTarget {
     const help = "Such as: attorney-client privilege. The recipient reads the reason, so do not quote the message.";
     const fields = [{ name: "reason", label: "Reason", required: true, help }];
     const effect =
-      "Exports of this hold leave out the message with its versions, files and quotations. " +
-      "Their privilege log has its date, author, recipients and reason.";
+      "Exports leave out the message with its versions, files and quotations. " +
+      "Their privilege log has its date, author and recipients. Only an export of this hold has the reason.";
     const options = { fields, values: { reason: this.#lastReason }, submit: "Withhold", run };
     if (await formDialog(`Withhold message ${id}?`, options, el("p", {}, effect))) {
       await this.read();
@@ -123,6 +149,10 @@ export class OpenMatter extends EventTarget {
         mark?.mark !== "withhold" && action("Withhold…", () => this.#withhold(room, mark?.message_id ?? ids[0]), plain),
         mark ? action("Unmark", () => this.unmark(mark), plain) : action("Always produce", produce, plain),
       ];
+      const isQuotation = this.#quotations.some((m) => m.room_id === room && ids.includes(m.message_id));
+      if (isQuotation && mark?.mark !== "withhold") {
+        return [badge("Withheld, because it repeats a withheld message", "bad"), mark && changes && changes[1]];
+      }
       return [mark && markBadge(mark), mark?.reason && el("q", {}, mark.reason), ...(changes || [])];
     });
   }

@@ -6,8 +6,9 @@ import { actor, answered, stamp, withMatches } from "./deskparts.js";
 import { exportFields, exportForm } from "./exportform.js";
 import { form } from "./form.js";
 import { remember } from "./links.js";
+import { messageLink } from "./markedlists.js";
 import { markBadge, OpenMatter } from "./marking.js";
-import { action, banner, called, card, link, pagesOf } from "./parts.js";
+import { action, banner, called, card, pagesOf } from "./parts.js";
 import { may } from "./request.js";
 import { hits, termsHelp } from "./search.js";
 
@@ -61,7 +62,7 @@ function searchCard(matter, query) {
   });
   const asking = form({
     label: "Search in the hold",
-    fields: [{ name: "filter", label: "Terms", help: termsHelp + " Empty: all that the hold covers." }],
+    fields: [{ name: "filter", label: "Terms", kind: "lines", help: termsHelp + " Empty: all that the hold covers." }],
     values: { filter: query.get("filter") ?? (query.has("searched") ? "" : matter.stored.terms) },
     submit: "Search",
     run,
@@ -69,8 +70,8 @@ function searchCard(matter, query) {
   requestAnimationFrame(() => {
     if (String(query)) {
       asking.requestSubmit();
-    } else if (!matter.stored.terms && !document.querySelector("main :is(input, dialog):focus-within")) {
-      asking.querySelector("input")?.focus({ preventScroll: true });
+    } else if (!matter.stored.terms && !document.querySelector("main :is(input, textarea, dialog):focus-within")) {
+      asking.querySelector("textarea")?.focus({ preventScroll: true });
     }
   });
   const recorded = el("p", { class: "dim" }, "Your reads are recorded with the purpose ", el("q", {}, matter.purpose));
@@ -80,16 +81,16 @@ function searchCard(matter, query) {
 /** @param {string} terms */
 const scopeOfExport = (terms) =>
   terms
-    ? ["What the hold covers, narrowed by the terms ", el("q", {}, terms)]
+    ? ["What the hold covers, narrowed by the terms ", el("q", { class: "terms" }, terms)]
     : ["All that the hold covers, because it has no terms."];
 
 /** @param {OpenMatter} matter @param {string} reason of the hold */
 function exportCard(matter, reason) {
-  const { format, purpose, around, withholdRooms, selectedOnly } = exportFields;
-  const rare = [around, withholdRooms, ...dayFields("since", "until"), withMatches, selectedOnly];
+  const { format, purpose, around, withholdRooms, withholdMarked, selectedOnly } = exportFields;
+  const rare = [around, withholdRooms, ...dayFields("since", "until"), withholdMarked, withMatches, selectedOnly];
   const { chosen, result, outcome, forget } = exportForm({
     fields: [format, purpose, ...rare.map((field) => ({ ...field, more: true }))],
-    values: { format: "csv", purpose: reason, selected_only: true },
+    values: { purpose: reason },
     scope: () => ({ hold: matter.hold }),
     described: () => ({ filter: matter.stored.terms }),
     signal: matter.signal,
@@ -109,16 +110,9 @@ function exportCard(matter, reason) {
 
 /** @param {OpenMatter} matter @param {boolean} changes the user can unmark messages */
 function marksCard(matter, changes) {
-  const toMessage = (/** @type {import("./marking.js").Mark} */ m) =>
-    m.room_name
-      ? link(`${m.room_name}, message ${m.message_id}`, ["search", "room", m.room_id], {
-          id: m.message_id,
-          hold: matter.hold,
-        })
-      : `Message ${m.message_id} of a removed room`;
   /** @type {import("./parts.js").Column[]} */
   const columns = [
-    { title: "Message", cell: toMessage },
+    { title: "Message", cell: (m) => messageLink(m, matter.hold) },
     { title: "Mark", cell: (m) => el("div", {}, markBadge(m), el("small", {}, el("bdi", {}, m.reason))) },
     { title: "", cell: (m) => changes && action("Unmark", () => matter.unmark(m)) },
   ];
@@ -129,7 +123,13 @@ function marksCard(matter, changes) {
 /** @param {OpenMatter} matter */
 function exportsCard(matter) {
   const details = (/** @type {import("./marking.js").Export} */ x) =>
-    el("small", {}, x.format.toUpperCase(), x.terms && ", with the terms ", x.terms && el("q", {}, x.terms));
+    el(
+      "small",
+      {},
+      x.format.toUpperCase(),
+      x.terms && ", with the terms ",
+      x.terms && el("q", { class: "terms" }, x.terms),
+    );
   /** @type {import("./parts.js").Column[]} */
   const columns = [
     { title: "When", cell: (x) => el("div", {}, stamp(x.at), el("small", {}, "by ", officer(x.by))) },

@@ -10,15 +10,15 @@ import { Problem } from "./request.js";
 
 /**
  * @param {string} title @param {string} submit the name of the button
- * @param {string} path of the route @param {object} [query] its parameters besides the period
+ * @param {string} path of the route
  */
-export function proofCard(title, submit, path, query) {
+export function proofCard(title, submit, path) {
   const outcome = outcomeArea();
   const run = (/** @type {Record<string, string>} */ { since, until }) => {
     if (since > until) {
       throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
     }
-    downloadLink(path, { since: startOf(since), until: endOf(until), ...query, purpose: purpose() }, outcome).click();
+    downloadLink(path, { since: startOf(since), until: endOf(until), purpose: purpose() }, outcome).click();
   };
   const view = form({ fields: [...dayFields("since", "until"), purposeField()], submit, label: "Proof", run });
   view.classList.add("asking");

@@ -147,6 +147,8 @@ async function removeMany(v) {
       ...which,
       room: v.room,
       all_texts: false,
+      with_rooms: false,
+      file_contents: false,
       oldest_first: true,
       result_size: 20,
       purpose,

@@ -176,7 +176,8 @@ export const get = async (path, query, signal) => (await ask("GET", path, { quer
 /**
  * some returns a part of a list, and the length of the whole.
  * @param {string} path @param {Query} [query] @param {AbortSignal} [signal]
- * @returns {Promise<{rows: any[], total: number, warnings: string[], after: string}>} after: a cursor for more
+ * @returns {Promise<{rows: any[], total: number, warnings: string[], after: string, headers: Headers}>}
+ *   after: a cursor for more
  */
 export async function some(path, query, signal) {
   const r = await ask("GET", path, { query, signal });
@@ -185,6 +186,7 @@ export async function some(path, query, signal) {
     rows,
     total: Number(r.headers.get("Parley-Total") ?? rows.length),
     warnings: warningsIn(r.headers),
+    headers: r.headers,
     after: new URLSearchParams(r.headers.get("Parley-More") ?? "").get("after") ?? "",
   };
 }

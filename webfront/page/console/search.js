@@ -6,8 +6,9 @@ import { empty } from "../client/base/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
+import { beyondDefaults, defaultsOf } from "./described.js";
 import { actor, answered, content, csvButton, face, further, leftOut, linkButton, look } from "./deskparts.js";
-import { marks, numbered, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
+import { marks, numbered, reachOf, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
@@ -15,6 +16,7 @@ import { askedOnce, purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
 import { at, get, may } from "./request.js";
 import { threadLink } from "./threads.js";
+import { unsearchedButton } from "./unsearched.js";
 
 /**
  * @typedef {import("./frame.js").View} View
@@ -56,7 +58,8 @@ export const search = {
 const withoutWords = "Legal holds and exports ignore the words: they take all of these people, rooms and days.";
 const withWords = "A legal hold keeps all of these people, rooms and days. An export takes the words as its terms.";
 
-export const termsHelp = "Combine words and “phrases” with AND, OR, NOT, NEAR/5 and brackets.";
+export const termsHelp =
+  "Combine words and “phrases” with AND, OR, NOT, NEAR/5 and brackets. A pasted list finds any of its lines.";
 
 /** The server counts up to one more than this. */
 const counted = 10_000;
@@ -72,6 +75,7 @@ const fields = () => [
   {
     name: "filter",
     label: "Words",
+    kind: "lines",
     help: termsHelp + " Empty: all messages.",
   },
   {
@@ -113,14 +117,14 @@ function showSearch({ main, query, signal }) {
       found,
     );
   });
-  const values = { with_rooms: true, ...valuesOf(fields(), query) };
+  const values = { ...defaultsOf("GET", "/messages/page"), ...valuesOf(fields(), query) };
   const asking = form({ fields: [...fields(), purposeField()], values, submit: "Search", label: "Search", run });
   asking.classList.add("asking", "card");
   main.append(asking, results);
   if (String(query)) {
     asking.requestSubmit();
   } else {
-    asking.querySelector("input")?.focus();
+    asking.querySelector("textarea")?.focus();
   }
 }
 
@@ -139,32 +143,19 @@ function advice(words) {
  * @param {OpenMatter} [matter] limits the search to what a hold covers, and lets an officer mark the hits
  */
 export async function hits(values, signal, matter) {
-  const {
-    order,
-    filter = "",
-    match_clause,
-    user_uri,
-    with_rooms,
-    with_conversations,
-    room,
-    start_date,
-    end_date,
-  } = values;
-  const question = {
-    all_texts: true,
-    file_contents: true,
-    with_rooms: (with_rooms && user_uri?.length > 0) || "",
-    with_conversations,
-    filter,
-    match_clause,
+  const { order, filter = "", match_clause, user_uri, room, start_date, end_date } = values;
+  const scope = {
+    ...beyondDefaults("GET", "/messages/page", reachOf(values, user_uri)),
     user_uri,
     room,
     start_date: startOf(start_date),
     end_date: endOf(end_date),
-    oldest_first: order === "oldest" || "",
     ...(matter && { hold: matter.hold, purpose: matter.purpose }),
   };
-  const { rows, total, warnings } = await look("/messages/page", question, signal);
+  const question = { ...scope, filter, match_clause, oldest_first: order === "oldest" || "" };
+  const { rows, total, warnings, headers } = await look("/messages/page", question, signal);
+  const hasUnsearched = Number(headers.get("Parley-Unsearched-Files")) > 0;
+  const notes = [...leftOut(warnings), hasUnsearched && el("div", { class: "choices" }, unsearchedButton(scope))];
   const status = el("p", { class: "grow", role: "status" });
   const onlyMessages = total === rows.length && !rows.some((h) => h.kind);
   const amount = onlyMessages ? messages(total) : counting(total, "result");
@@ -181,7 +172,7 @@ export async function hits(values, signal, matter) {
           "It was not understood as a query with operators, and no message has all its words.",
         )
       : empty("search", "Nothing was found", advice(filter));
-    return el("div", {}, status, ...leftOut(warnings), none);
+    return el("div", {}, status, ...notes, none);
   }
   const marked = match_clause || plainWords ? filter.toLowerCase() : filter; // in lower case, operators are words
   const list = el(
@@ -200,7 +191,7 @@ export async function hits(values, signal, matter) {
   more.hidden = total <= rows.length;
   const steps = matter ? { links: [], note: null } : nextSteps(values, rows, total, Boolean(plainWords));
   const next = el("div", { class: "choices" }, status, csvButton("/messages/page", question), ...steps.links);
-  return el("div", { class: "stack" }, ...leftOut(warnings), next, steps.note, list, more);
+  return el("div", { class: "stack" }, ...notes, next, steps.note, list, more);
 }
 
 /**
@@ -322,7 +313,7 @@ async function showPerson({ main, parts: [, who], query, signal }) {
     remember(here, { show: reads ? "read" : "", ...v });
     return reads
       ? deeds({ about: "reads", user: who, since: startOf(v.start_date), until: endOf(v.end_date) }, signal, true)
-      : hits({ ...v, user_uri: [who] }, signal);
+      : hits({ ...v, user_uri: [who], with_rooms: false }, signal);
   });
   const days = dayFields("start_date", "end_date");
   const period = form({

@@ -152,6 +152,6 @@ function showSupervision({ main, signal }, supervision) {
     ),
     ...(supervision.notes ?? []).map((note) => banner("warn", sentence(note))),
     settings(signal, supervision),
-    proofCard("Report for an examiner", "Download the report", at`/supervisions/${name}/proof`, { cover: true }),
+    proofCard("Report for an examiner", "Download the report", at`/supervisions/${name}/proof`),
   );
 }

@@ -160,11 +160,7 @@ function showWall({ main, signal }, w) {
     crossings(w.crossings),
     exempt(w),
     review(w.id, signal),
-    proofCard("Proof that it held", "Download the proof", at`/walls/${w.id}/proof`, {
-      version: 3,
-      short: true,
-      cover: true,
-    }),
+    proofCard("Proof that it held", "Download the proof", at`/walls/${w.id}/proof`),
   ];
   fill(main, ...parts);
 }

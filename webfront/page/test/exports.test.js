@@ -64,6 +64,7 @@ test("the contents of an export follow its switches and its format", () => {
   assert.match(contents({ selected_only: null }), /other rooms/u);
   assert.doesNotMatch(contents({}), /terms, their threads|privilege log/u);
   assert.match(contents({ filter: "oak" }), /terms, their threads/u);
+  assert.match(contents({ filter: "oak" }), /terms were searched in all others/u);
   assert.doesNotMatch(contents({ filter: "oak" }), /searches|Policy matches|privilege log/u);
   assert.match(contents({ user: null, hold: "Oak", withholds_messages: true }), /hold covers\nA privilege log/u);
 });
