@@ -16,7 +16,7 @@ func TestDesk(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
 	verifier, downloads := p.verifier(), t.TempDir()
-	p.verb(t, "feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+t.TempDir(), "--option", "files=true")
+	p.verb(t, "feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+t.TempDir())
 	var room struct{ ID string }
 	if err := json.Unmarshal([]byte(p.verb(t, "room", "get", "Lobby", "--json")), &room); err != nil {
 		t.Fatal(err)

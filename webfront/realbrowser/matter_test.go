@@ -120,6 +120,19 @@ func TestFalcon(t *testing.T) {
 	b.click(marked + `//tr[contains(., "Always produced")]//button[.="Unmark"]`)
 	b.find(`//main[not(.//p[@class="figure"])]` + marked + `[count(tbody/tr) = 2]`)
 
+	// A quotation of a withheld message is marked too. An export without the hold withholds both, and names the hold.
+	p.writer(t, "dave")("> Counsel's advice on Falcon: settle for a quince")
+	b.call("POST", "/refresh", nil, nil)
+	b.find(hit("> Counsel") + `[contains(., "repeats a withheld message")][not(.//button[.="Withhold…"])]`)
+	b.visit("#/cases?room=Lobby&purpose=Request")
+	b.click(`//button[.="Count"]`)
+	const toWithhold = `//table[@aria-label="Messages to withhold"]`
+	b.find(toWithhold + `[count(.//a[.="Falcon"]) = 2]//tr[contains(., "It repeats")]//a[contains(., "Lobby, message")]`)
+	b.inspect("export-with-marks")
+	b.click(labelled("//main", "Withhold what legal holds mark"))
+	b.click(`//button[.="Count"]`)
+	b.find(`//main[contains(., "It produces messages")]//a[.="Download"][contains(@href, "withhold_marked=false")]`)
+
 	// Without a hold, the words of a search become the terms of an export.
 	b.visit("#/search?filter=peregrine")
 	b.find(hit("buyer"))

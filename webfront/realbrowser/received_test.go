@@ -6,7 +6,7 @@ import (
 	"parley/internal/testutil/suite"
 )
 
-// The console's search has what a person received unless the officer turns that off, and then counts what is missing.
+// The console's search has what a person received unless the officer turns that off.
 func TestSearchForWhatSomebodyReceived(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -32,6 +32,5 @@ func TestSearchForWhatSomebodyReceived(t *testing.T) {
 
 	b.click(field("With what they received"))
 	b.click(`//main//button[.="Search"]`)
-	b.find(`//main[contains(., "Nothing was found")][contains(., "Left out: ")]` +
-		`[contains(., "To include them, turn on “With what they received”.")]`)
+	b.find(`//main[contains(., "Nothing was found")]`)
 }

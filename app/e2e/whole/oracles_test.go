@@ -68,6 +68,7 @@ var oracles = []oracle{
 	{"counts", atChecks, compareCountsWithLists},
 	{"compliance search", atChecks, compareComplianceSearch},
 	{fileSearchOracle, atChecks, compareFileSearchWithDownloads},
+	{oneAnswerOracle, atChecks, compareCommandsWithAPI},
 	{mailOracle, atChecks, compareMailsWithInvitations},
 	{"erasure", atChecks, searchForErasedWords},
 	{"export and import", atChecks, compareImportedCopy},

@@ -57,6 +57,10 @@ var plantedBugs = append([]plantedBug{
 		Name: "the original of a forward is not found", File: "internal/past/originals/lookup.go",
 		Is: "if found.withdrawnAt != 0 {", Becomes: "if found.withdrawnAt != 0 || BUG {",
 	}},
+	{oneAnswerOracle, commandSetsOther, "post#1", planted.Bug{
+		Name: "a command keeps a default of its own", File: "app/internal/cli/wholedefaults.go",
+		Is: `return self.Format == "" ||`, Becomes: `return BUG || self.Format == "" ||`,
+	}},
 	{listOracle, otherPeople, "invite#1", planted.Bug{
 		Name: "a disabled row is invited", File: "internal/admin/dirimport/people.go",
 		Is: "!= 0 && !row.Enabled:", Becomes: "!= 0 && !row.Enabled && !BUG:",
