@@ -82,7 +82,8 @@ func (m *caseMessages) forwards(ctx context.Context, now *chat.State, last event
 	err := auditindex.Of(slices.Compact(offsets)...).Skim(ctx, m.log, func(e *event.Envelope) error {
 		if message, _ := event.MessageOf(e); inScope(e) {
 			ref := event.MessageRef{MessageID: message.ID, Offset: e.Offset}
-			found = append(found, forwardInScope{e.Room, event.Posting{MessageRef: ref, By: message.By, At: message.At}})
+			posting := event.Posting{MessageRef: ref, By: message.By, At: message.At}
+			found = append(found, forwardInScope{e.Room, posting})
 		}
 		return nil
 	})
@@ -140,7 +141,8 @@ func (w *forwardWalk) readerOf(forward forwardInScope) event.Principal {
 }
 
 // mayShow reports whether a reader could read the room that a message links to, at an event or later.
-func (w *forwardWalk) mayShow(room event.RoomID, linking event.Posting, reader event.Principal, from event.Offset) bool {
+func (w *forwardWalk) mayShow(room event.RoomID, linking event.Posting, reader event.Principal, from event.Offset,
+) bool {
 	scope := w.scope
 	isSelected := slices.Contains(scope.People, linking.By) && scope.During.Allows(linking.By, linking.At)
 	switch {
