@@ -386,7 +386,8 @@ func (d Decider) ReceiptFeed(c *ReceiptFeed) (rules.Decision, error) {
 
 func sameReceipt(a, b *event.FeedReceipt) bool {
 	return a.Feed == b.Feed && a.Epoch == b.Epoch && a.First == b.First && a.Last == b.Last && a.Name == b.Name &&
-		a.Bytes == b.Bytes && bytes.Equal(a.SHA256, b.SHA256) && a.Limit == b.Limit && slices.Equal(a.Refused, b.Refused) && a.Lock == b.Lock &&
+		a.Bytes == b.Bytes && bytes.Equal(a.SHA256, b.SHA256) && a.Limit == b.Limit &&
+		slices.Equal(a.Refused, b.Refused) && a.Lock == b.Lock &&
 		a.Salted == b.Salted && a.ListedBytes == b.ListedBytes
 }
 
