@@ -58,6 +58,9 @@ var unwritten = map[string]string{
 	".ClientLanguage": "the tag of a language", "invitation_owed.Language": "the tag of a language",
 
 	"message_reported.Report.Note": "empty since format 0.6",
+
+	"posted.Match.Written": "a fixed list", "posted.Match.Matches.Policy": "TestExportsDoNotShowWhoIsWatched has it",
+	"posted.Match.Matches.Term": "the same",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,

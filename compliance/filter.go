@@ -120,6 +120,9 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f != nil && f.administration != nil && omission.HasOnlyQuery(&e) {
 		e.Event, e.Erased = event.WithoutBody(e.Event, e.Salted), false
 	}
+	if posted, ok := e.Event.(*event.Posted); ok && e.Concealed && f != nil && f.withoutMatches {
+		e.Event = new(posted.WithoutOversight())
+	}
 	if f.beyond(&e) {
 		search := *e.Event.(*event.MessageSearched)
 		if search.Query.Text = ""; e.Salted { // otherwise they are in the stored bytes
@@ -159,6 +162,9 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 		return false
 	}
 	kind := len(f.kinds) == 0 || f.kinds[e.Kind().String()]
+	if event.IsFlaggedPost(e.Event) && f.anywhere() { // like the matches that are events, which are in no room
+		kind = kind || f.kinds[event.KindContentMatched.String()]
+	}
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted:
 		// Implied parts count like recorded ones.

@@ -72,6 +72,7 @@ var (
 	barrierKinds = []Kind{KindBarrier, KindShortBarrier}
 	reportKinds  = []Kind{KindBarrier, KindShortBarrier, KindSupervision}
 	signedKinds  = slices.Concat(exportKinds, reportKinds)
+	allKinds     = slices.Concat(recordKinds, reportKinds)
 )
 
 // features has all features that this version knows. docs/spec/proof.md has the same table.
@@ -84,6 +85,7 @@ var features = []featureRule{
 	{name: featureLinkedFiles, kinds: exportKinds, always: exportKinds},
 	{name: featureLosses, kinds: signedKinds, always: signedKinds},
 	{name: featureCover, kinds: signedKinds, always: reportKinds, usedBy: (*Proof).hasPagesWithSignedCover},
+	{name: "concealed_events", kinds: allKinds, always: allKinds},
 	{name: featureFindings, kinds: barrierKinds, always: barrierKinds},
 	{name: featureIndirectAccess, kinds: barrierKinds, always: barrierKinds},
 	{name: featureRSMFJoins, kinds: exportKinds, usedBy: (*Proof).hasRSMFWithJoins},

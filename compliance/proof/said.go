@@ -343,6 +343,9 @@ func (c *comparison) reach(o event.Offset) error {
 
 // add adds the next event to its delivery.
 func (c *comparison) add(e *event.Head, d *delivery) error {
+	if err := c.openConcealed(e); err != nil {
+		return c.stop(FileTexts, "%v", err)
+	}
 	if c.vouched != nil {
 		c.vouched.tell(c.scene, e.Offset)
 		e.Unlink()
@@ -436,13 +439,36 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	return nil
 }
 
+// openConcealed opens the label of a concealed event if the proof must or may have it. That comes first, because the
+// label can say who acted, and so whether the event is selected.
+func (c *comparison) openConcealed(e *event.Head) error {
+	labels := c.files.Labels()
+	if !e.Concealed || !labels.Has(&e.Envelope) {
+		return nil
+	}
+	isNeeded := c.files.Wants(e) && !c.sieve.Seals(&e.Envelope)
+	if !isNeeded && !labels.Select(&e.Envelope) {
+		return nil
+	}
+	label, err := c.texts.of(e.Offset)
+	switch {
+	case err != nil:
+		return err
+	case label != nil:
+		return e.OpenLabel(label)
+	case isNeeded:
+		return fmt.Errorf("the label of event %d (%s) is missing", e.Offset, e.Kind())
+	}
+	return nil
+}
+
 // open opens the parts of an event that the proof has, and demands those that the files show. lost says that the body was erased
 // after the delivery. Of known, only whether a part is nil counts.
 func (c *comparison) open(e *event.Head, d *delivery, wanted bool) (known parts, lost bool, err error) {
 	adapter, isCase := c.files.Settings.Adapter, c.proof.Case != nil
 	known = c.opened.of[e.Offset]
 	rest := known
-	if wanted && e.LabelHash != nil && contents.Label(adapter, isCase, e.Event) && !c.proof.Case.seals(e) {
+	if wanted && e.LabelHash != nil && !e.Concealed && c.files.Labels().Has(&e.Envelope) && !c.proof.Case.seals(e) {
 		if known.label, err = c.texts.of(e.Offset); err == nil && known.label == nil {
 			err = fmt.Errorf("the names in event %d (%s) are missing", e.Offset, e.Kind())
 		}

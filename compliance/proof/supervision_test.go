@@ -9,6 +9,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -31,7 +32,7 @@ func reviewedDesk(t testing.TB) (*desk, map[string]event.Offset) {
 		Info: event.ContentPolicyInfo{Action: event.ActionFlag, Terms: list("SECRET watch list")}})
 	message, erased := d.post(ravi, notes), d.post(ravi, notes)
 	flagged, blocked := d.match(event.OutcomeFlagged), d.match(event.OutcomeBlocked)
-	events["message"], events["match"], events["block"] = message, flagged+1, blocked
+	events["message"], events["match"], events["block"] = message, flagged, blocked
 	d.post(bea, deal)
 	d.must(olivia, d.group(research, list(ben), nil))
 	events["change of a group"] = d.head()
@@ -137,6 +138,9 @@ func TestSupervisionWithANarrowIndex(t *testing.T) {
 	d, named := reviewedDesk(t)
 	for reason, narrow := range map[string]func(*event.OffsetRange, supervised, []event.Kind){
 		"lacks the proof for sip:ravi": func(_ *event.OffsetRange, m supervised, _ []event.Kind) { delete(m, ravi) },
+		"lacks the proof for node:(concealed)": func(_ *event.OffsetRange, m supervised, _ []event.Kind) {
+			delete(m, event.ConcealedAuthor)
+		},
 		"of sip:ravi": func(_ *event.OffsetRange, m supervised, _ []event.Kind) {
 			m[ravi][0].First = named["message"] + 1
 		},
@@ -159,6 +163,44 @@ func TestSupervisionWithANarrowIndex(t *testing.T) {
 		dir, err := d.writeReport(src, allTime)
 		d.check(err)
 		d.refuses(dir, reason)
+	}
+}
+
+// The index lists the matches of all authors together, and the verdicts of all periods.
+func TestSupervisionReportHasOnlyTheAssignmentsOfOtherEvents(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	const elsewhere = "a text of somebody else"
+	own := d.match(event.OutcomeBlocked)
+	d.record(bea, &event.ContentMatched{Outcome: event.OutcomeBlocked, Written: elsewhere})
+	d.review(nora, own, event.VerdictNoIssue)
+	firstPeriod := event.Period{Until: d.now}
+	d.close()
+	d.now += hour
+	d.review(nora, d.match(event.OutcomeFlagged), event.VerdictFalsePositive)
+
+	dir := d.report(firstPeriod, "^COMPLETE")
+	if items := d.offsetsIn(dir["items.csv"]); !slices.Equal(items, list(own)) {
+		t.Errorf("the items are %v", items)
+	}
+	for _, secret := range []string{elsewhere, string(bea), string(event.VerdictFalsePositive)} {
+		if strings.Contains(string(dir["labels"].Data), secret) {
+			t.Errorf("the labels reveal %q", secret)
+		}
+	}
+
+	// A pool cannot pass a match of the supervision off as another one.
+	src := d.source()
+	honest := src.Stored
+	src.Stored = func(o event.Offset) (event.Time, []byte, []byte, error) {
+		at, stored, label, err := honest(o)
+		if o == own {
+			label, err = event.AssignmentIn(label)
+		}
+		return at, stored, label, err
+	}
+	_, err := d.writeReport(src, firstPeriod)
+	if want := fmt.Sprintf("the label of event %d ", own); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("without the label of a blocked text: %v", err)
 	}
 }
 

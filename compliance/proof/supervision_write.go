@@ -215,8 +215,11 @@ func (w *supervisionWriter) writeTree(to io.Writer) error {
 }
 
 func (w *supervisionWriter) writeLabels(to io.Writer) error {
-	for _, o := range w.report.Labels {
+	for _, o := range slices.Sorted(slices.Values(slices.Concat(w.report.Labels, w.report.Assignments))) {
 		_, _, label, err := w.Stored(o)
+		if _, isForeign := slices.BinarySearch(w.report.Assignments, o); isForeign && err == nil {
+			label, err = event.AssignmentIn(label)
+		}
 		if err == nil && label != nil {
 			err = WriteText(to, o, label)
 		}

@@ -43,8 +43,12 @@ func (d *desk) start(rate, atLeast uint64) {
 
 func (d *desk) head() event.Offset { return event.Offset(len(d.events)) }
 
+func (d *desk) conceals() bool { return d.state.Uses(event.Format08) }
+
 func (d *desk) record(by event.Principal, e event.Event) event.Offset {
-	d.commit(draft(by, "", e))
+	recorded := draft(by, "", e)
+	recorded.Concealed = d.conceals() && event.IsConcealable(e)
+	d.commit(recorded)
 	return d.head()
 }
 
@@ -96,6 +100,12 @@ func (d *desk) match(outcome event.MatchOutcome) event.Offset {
 	if outcome == event.OutcomeBlocked {
 		return d.record(ravi, match)
 	}
+	if d.conceals() {
+		d.must(ravi, &chat.Post{Room: notes, Text: "SECRET term"}, edit(func(_ *event.Meta, posted *event.Posted) {
+			posted.Match = &event.PostedMatch{Outcome: outcome, Written: match.Written, Matches: match.Matches}
+		}))
+		return d.head()
+	}
 	d.must(ravi, &chat.Post{Room: notes, Text: "SECRET term"},
 		edit(func(_ *event.Meta, posted *event.Posted) { match.MessageID = posted.MessageID }),
 		func(decided []event.Draft) []event.Draft { return append(decided, draft(ravi, "", match)) })
@@ -122,7 +132,11 @@ func (d *desk) reference(message event.Offset) event.MessageRef {
 
 // source commits the index.
 func (d *desk) source() *proof.SupervisionSource {
-	marker := d.record("node:n1", &event.IndexMarked{Version: eventindex.Version})
+	by := event.NodePrincipal("n1")
+	if d.conceals() {
+		by = event.ConcealedAuthor
+	}
+	marker := d.record(by, &event.IndexMarked{Version: eventindex.Version})
 	snapshot, err := eventindex.Build(d.t.Context(), memoryLog(d.events), marker)
 	d.check(err)
 	commit := d.record("node:n1", snapshot.Committed())

@@ -17,8 +17,8 @@ import (
 
 // ConcealedAuthor takes the place of Meta.By in the stored bytes of a concealed ContentMatched, so the verifiable
 // index lists all these events under one address. It is also Meta.By of each IndexMarked from Format08 on, because the
-// index can only prove that the list of an existing address has no match.
-const ConcealedAuthor Principal = "pool:concealed"
+// index can only prove that the list of an existing address has no match. Readers take it for a node, not for a person.
+const ConcealedAuthor Principal = "node:(concealed)"
 
 // The fields that the label of a concealed event has beside fieldHidden and fieldSalt.
 const (

@@ -75,7 +75,8 @@ func goldens() []golden {
 	}}
 	meta = fullMeta
 	meta.Salted, meta.Concealed = true, true
-	concealed := Batch{Base: 9, At: at, Prev: prev, Events: []Draft{{Meta: meta, Event: &Posted{MessageID: 1, Text: "no"}}}}
+	concealed := Batch{Base: 9, At: at, Prev: prev}
+	concealed.Events = []Draft{{Meta: meta, Event: &Posted{MessageID: 1, Text: "no"}}}
 	concealed.Salts = strings.NewReader(strings.Repeat("0123456789abcdefghijklmnopq", 9))
 	for _, k := range []Kind{KindPosted, KindContentMatched, KindMessagesShown, KindMessageReviewed} {
 		concealed.Events = append(concealed.Events, Draft{Meta: meta, Event: full(k)})

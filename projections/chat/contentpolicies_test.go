@@ -40,9 +40,11 @@ func TestContentPoliciesDecide(t *testing.T) {
 		d, err := Decide(s.s, Request{Origin: o, Command: c}, env)
 		got := ""
 		for _, e := range d.Events {
-			matched, ok := e.Event.(*event.ContentMatched)
-			if !ok {
+			if e.Event.Kind() != event.KindContentMatched {
 				got += e.Event.Kind().String() + " "
+			}
+			matched, _ := event.MatchOf(&event.Envelope{Meta: e.Meta, Event: e.Event})
+			if matched == nil {
 				continue
 			}
 			for _, m := range matched.Matches {
@@ -87,7 +89,7 @@ func TestRetryOfFlaggedPostAddsNothing(t *testing.T) {
 	s.contentPolicy("watch", event.ContentPolicyInfo{Action: event.ActionFlag}, "oak")
 	origin.ID = HashID("once")
 	first, again := s.must(origin, post), s.must(origin, post)
-	if len(first.Events) != 2 || len(again.Events) > 0 || again.Result.MessageID != first.Result.MessageID {
+	if len(first.Events) != 1 || len(again.Events) > 0 || again.Result.MessageID != first.Result.MessageID {
 		t.Errorf("first %+v, then %+v", first, again)
 	}
 }

@@ -136,11 +136,14 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	return accounts.Decider(d).WithReason(out)
 }
 
-// hideCommandIDs gives the events of a decision their stored command id, and has them salted if the log can have that.
+// hideCommandIDs gives the events of a decision their stored command id, and has them salted and concealed if the
+// log can have that.
 func hideCommandIDs(s *state.State, o *Origin, events []event.Draft) {
 	id, salted := rules.StoredID(s, o), s.SaltsEvents() || !s.Head.Formed
+	conceals := s.Uses(event.Format08)
 	for i := range events {
 		events[i].Salted, events[i].Command = salted, id
+		events[i].Concealed = conceals && event.IsConcealable(events[i].Event)
 	}
 }
 

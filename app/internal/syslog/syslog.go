@@ -140,6 +140,7 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 		if err != nil {
 			return compliance.Receipt{}, err
 		}
+		e = event.AsMatch(e)
 		if !isSecurityEvent(e.Event) {
 			continue
 		}

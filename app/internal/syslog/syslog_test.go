@@ -80,6 +80,31 @@ func TestOrdinaryChatIsNotSent(t *testing.T) {
 	}
 }
 
+func TestFlaggedPostIsSentAsAMatch(t *testing.T) {
+	received := make(chan string, 1)
+	address := listen(t, func(c net.Conn) {
+		all, _ := io.ReadAll(c) // an error shows as missing records
+		received <- string(all)
+	})
+	w, marks := adaptertest.Scene()
+	cut, _ := adaptertest.Cut(t, w, "siem", marks.Directory, marks.Talk)
+	flagged := event.Envelope{Offset: 9, Meta: event.Meta{By: "sip:bob@contoso.test", Room: adaptertest.Lobby}}
+	flagged.Event = &event.Posted{MessageID: 7, Text: "Fabrikam?", Match: &event.PostedMatch{
+		Outcome: event.OutcomeFlagged, Matches: []event.PolicyMatch{{Term: "Fabrikam"}},
+	}}
+	to := receiver{SyslogServer: compliance.SyslogServer{Address: address}, patience: time.Minute}
+	a := &adapter{receiver: to, newline: true, maxBytes: defaultMessageBytes}
+	run := func(yield func(event.Envelope, error) bool) { yield(flagged, nil) }
+	if _, err := a.Deliver(t.Context(), cut, run); err != nil {
+		t.Fatal(err)
+	}
+	want := `"kind":"content_matched","by":"sip:bob@contoso.test",` +
+		`"details":{"for_room":"` + string(adaptertest.Lobby) + `","message_id":7,"outcome":"flagged"}}`
+	if got := <-received; !strings.Contains(got, want) || strings.Contains(got, "Fabrikam") {
+		t.Errorf("the record is %s", got)
+	}
+}
+
 // Each batch has one event, and the receiver drops the second connection.
 func TestRecordsNameTheirPredecessorsAcrossBatches(t *testing.T) {
 	received := make(chan string, 100)

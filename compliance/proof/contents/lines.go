@@ -52,6 +52,9 @@ func (c *Cut) line(e *event.Head, implied bool) item {
 		i.text = i.lacks()
 	} else if c.lost[e.Offset] {
 		i.text = func(f string) bool {
+			if strings.HasPrefix(f, "match.matches[") {
+				return true
+			}
 			return f == "text" || f == "rtf" || f == "rtf_text" || f == "title" || strings.HasPrefix(f, "links[") || strings.HasPrefix(f, "reactions[") || erasable(f)
 		}
 	}

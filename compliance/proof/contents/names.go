@@ -29,15 +29,51 @@ func EveryKind(adapter string, isCase bool) bool {
 	return adapter == "jsonl" || adapter == "external" || isCase && adapter == "csv"
 }
 
-// Label reports whether a proof has the label of a selected event. All formats need the names of rooms and files.
-func Label(adapter string, isCase bool, e event.Event) bool {
-	switch e.(type) {
+// Labels says which labels a proof has.
+type Labels struct {
+	Settings       *event.FeedInfo
+	IsCase         bool
+	WithoutMatches bool // of a case
+	HasPeople      bool // of a case
+}
+
+// Has reports whether a proof has the label of a selected event. All formats need the names of rooms and files.
+func (l Labels) Has(e *event.Envelope) bool {
+	everyKind := EveryKind(l.Settings.Adapter, l.IsCase)
+	if e.Concealed {
+		return !l.WithoutMatches && (everyKind || l.Select(e) || l.IsCase && e.Kind() == event.KindContentMatched)
+	}
+	switch e.Event.(type) {
 	case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved,
 		*event.Joined, *event.Parted, *event.Posted, *event.MessageImported, *event.HistoryRead, *event.MessageSearched,
 		*event.FileUploaded, *event.FileDownloaded, *event.MessagesRemoved, *event.MessagesPurged:
 		return true
 	}
-	return EveryKind(adapter, isCase)
+	return everyKind
+}
+
+// Select reports whether only its label can show that an event is selected: by the author of a match, or by the match
+// of a post. A verifier takes such an event for selected only if the proof has the label.
+func (l Labels) Select(e *event.Envelope) bool {
+	if !e.Concealed || l.WithoutMatches {
+		return false
+	}
+	switch kinds := l.Settings.Kinds; e.Kind() {
+	case event.KindContentMatched:
+		return l.HasPeople
+	case event.KindPosted:
+		return slices.Contains(kinds, event.KindContentMatched.String()) &&
+			!slices.Contains(kinds, event.KindPosted.String())
+	}
+	return false
+}
+
+// Labels returns the rule for the labels of the cut's events.
+func (c *Cut) Labels() Labels {
+	return Labels{
+		Settings: &c.Settings, IsCase: c.Case,
+		WithoutMatches: c.Selection.WithoutMatches, HasPeople: len(c.Selection.People) > 0,
+	}
 }
 
 // Linked returns the files that a message links to. The pool need not have them.

@@ -292,7 +292,10 @@ func (m *matcher) show(e *event.Envelope, emit func([]byte) error) error {
 	if !ofRoom {
 		return nil
 	}
-	return m.pass(e, emit)
+	if err := m.pass(e, emit); err != nil || !m.kinds[event.KindContentMatched] || !event.IsFlaggedPost(e.Event) {
+		return err
+	}
+	return m.pass(new(event.AsMatch(*e)), emit)
 }
 
 // pass emits an event of the rooms if its user and kind are selected too.

@@ -55,6 +55,35 @@ func TestRunPages(t *testing.T) {
 	}
 }
 
+func TestFlaggedPostIsListedAsAMatch(t *testing.T) {
+	flagged := event.Envelope{Offset: 2, Meta: event.Meta{By: "sip:bob@d.test", Room: room}, Event: &event.Posted{
+		MessageID: 7, Text: "any view?",
+		Match: &event.PostedMatch{Outcome: event.OutcomeFlagged, Matches: []event.PolicyMatch{{Policy: "Heron"}}},
+	}}
+	for kinds, want := range map[string][]string{
+		"": {"posted"}, "content_matched": {"content_matched"}, "posted content_matched": {"posted", "content_matched"},
+	} {
+		m, err := Query{Kinds: strings.Fields(kinds)}.matcher()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var lines []string
+		err = m.show(&flagged, func(line []byte) error {
+			lines = append(lines, string(line))
+			return nil
+		})
+		if err != nil || len(lines) != len(want) {
+			t.Fatalf("%q: %v, %v", kinds, lines, err)
+		}
+		for i, line := range lines {
+			if !strings.Contains(line, `"kind":"`+want[i]+`","by":"sip:bob@d.test"`) ||
+				!strings.Contains(line, "Heron") || strings.Contains(line, "any view?") != (want[i] == "posted") {
+				t.Errorf("%q: %s", kinds, line)
+			}
+		}
+	}
+}
+
 // A log that ends before its head has lost events, which is an error.
 func TestRunMissesNothing(t *testing.T) {
 	got, err := run(&memory{n: 1000, missing: 900}, Query{})

@@ -172,6 +172,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	w.copied, w.hasLinks = map[event.FileID]bool{}, map[event.Offset]bool{}
 	w.about.WithoutMatches, w.about.Narrowing = asked.WithoutMatches, narrowingOf(&asked)
 	w.withoutQueries = asked.WithoutAdministration
+	w.labels = contents.Labels{IsCase: true, WithoutMatches: asked.WithoutMatches, HasPeople: len(c.People) > 0}
 	if c.WithPage {
 		w.about.Page = proof.PageFormat
 	}

@@ -67,6 +67,7 @@ type teller struct {
 	reader
 	index  *auditindex.Index // of the log; it may be nil
 	isCase bool
+	labels contents.Labels                  // without Settings, which can change in a feed
 	text   func(event.Offset, []byte) error // writes to the file texts
 	// seal, unless nil, gets the events of the file context and those to be opened, and returns which may be opened.
 	seal func(outside, named []event.Offset) ([]event.Offset, error)
@@ -97,11 +98,13 @@ func newTeller(log Log, isCase bool, text func(event.Offset, []byte) error) *tel
 }
 
 // parts writes the label and the body of a selected event, as far as the files show them.
-func (t *teller) parts(adapter string, e *event.Envelope) (s stored, withBody bool, err error) {
+func (t *teller) parts(settings *event.FeedInfo, e *event.Envelope) (s stored, withBody bool, err error) {
 	if s, err = t.stored(e.Offset); err != nil {
 		return s, false, err
 	}
-	if s.label != nil && contents.Label(adapter, t.isCase, e.Event) && !t.omission.HasSealed(e.Offset) {
+	labels := t.labels
+	labels.Settings = settings
+	if s.label != nil && labels.Has(e) && !t.omission.HasSealed(e.Offset) {
 		if err := t.text(e.Offset, s.label); err != nil {
 			return s, false, err
 		}
@@ -109,7 +112,7 @@ func (t *teller) parts(adapter string, e *event.Envelope) (s stored, withBody bo
 	if t.withoutQueries && omission.HasOnlyQuery(e) {
 		return s, false, nil
 	}
-	if e.Erased || !event.HasBody(e.Event, e.Salted) || !contents.Shows(adapter, t.isCase, e) {
+	if e.Erased || !event.HasBody(e.Event, e.Salted) || !contents.Shows(settings.Adapter, t.isCase, e) {
 		return s, false, nil
 	}
 	if s.body == nil {
@@ -169,7 +172,7 @@ func (t *teller) shown(
 
 // event discloses the present event of a cut, and notes the events that gave the names which the files show for it.
 func (t *teller) event(settings *event.FeedInfo, cut compliance.Cut, e *event.Envelope) error {
-	if _, _, err := t.parts(settings.Adapter, e); err != nil {
+	if _, _, err := t.parts(settings, e); err != nil {
 		return err
 	}
 	people, rooms, err := t.shown(settings, cut, e)

@@ -39,7 +39,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		return writeEntry(e, s, false)
 	}
 	need, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
-		s, withBody, err := w.parts(w.Settings.Adapter, e)
+		s, withBody, err := w.parts(&w.Settings, e)
 		if err != nil {
 			return err
 		}

@@ -74,7 +74,7 @@ type LossFinder struct {
 }
 
 // IsByPerson reports whether an event shows that the pool was serving. Nodes write some before they record their start.
-func IsByPerson(e *event.Envelope) bool { return isPerson(e.By) }
+func IsByPerson(e *event.Envelope) bool { return isPerson(e.StoredBy()) }
 
 func isPerson(by event.Principal) bool {
 	return by != "" && !strings.HasPrefix(string(by), string(event.NodePrincipal("")))

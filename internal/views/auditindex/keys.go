@@ -103,6 +103,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 			visit(erasedKey(erased))
 		}
 	case *event.Posted:
+		if v.Match != nil {
+			visit(tagKind | key(event.KindContentMatched))
+		}
 		if v.ReplyTo != 0 {
 			visit(tagReplies)
 		}
@@ -273,7 +276,7 @@ func KindsExcept(list ...event.Kind) (others Any) {
 	return append(others, keys{next, tagKind | (1<<56 - 1)})
 }
 
-// Kinds holds for the events of some kinds.
+// Kinds holds for the events of some kinds. A flagged post also counts as an event.ContentMatched.
 func Kinds(list ...event.Kind) Any {
 	return anyOf(list, func(k event.Kind) key { return tagKind | key(k) })
 }

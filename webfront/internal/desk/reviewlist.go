@@ -143,7 +143,7 @@ func (r *Review) policiesOf(item *reviews.Item) ([]string, error) {
 	if item.Match == 0 {
 		return nil, nil
 	}
-	_, matched, err := eventAt[*event.ContentMatched](r.Desk, item.Match)
+	matched, err := r.matchOf(item)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"parley/internal/admin/adminapi"
@@ -15,7 +16,7 @@ import (
 func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 	match := &event.ContentMatched{Written: "message"}
 	if item.Match != 0 {
-		if _, match, err = eventAt[*event.ContentMatched](r.Desk, item.Match); err != nil {
+		if match, err = r.matchOf(item); err != nil {
 			return err
 		}
 	}
@@ -67,6 +68,19 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 		out.Matches = append(out.Matches, adminapi.ReviewMatch{Policy: m.Policy, Term: m.Term})
 	}
 	return nil
+}
+
+// matchOf returns the policy match of an item that has one.
+func (r *Review) matchOf(item *reviews.Item) (*event.ContentMatched, error) {
+	e, err := r.event(item.Match)
+	if err != nil {
+		return nil, err
+	}
+	match, _ := event.MatchOf(e)
+	if match == nil {
+		return nil, fmt.Errorf("event %d (%s) has no policy match", e.Offset, e.Kind())
+	}
+	return match, nil
 }
 
 // hasOtherTerms reports whether a text has a term that another text lacks.

@@ -18,6 +18,8 @@ type record struct {
 	File        string // file_uploaded, file_downloaded
 	Outcome     string // content_matched
 
+	Match *struct{ Outcome string } // posted
+
 	Filter, Purpose string // admin_read
 	Disclosed       struct {
 		Details bool
@@ -33,6 +35,7 @@ type hit struct {
 // kindsWithDetails are the kinds for which a record has more than its Command.
 var kindsWithDetails = []string{
 	"history_read", "message_searched", "file_uploaded", "file_downloaded", "content_matched", "admin_read",
+	"posted",
 }
 
 // recordsSince returns the events from an offset on. filters are those of Pool.Events.

@@ -146,6 +146,9 @@ func (w *writingTest) expect(way wayToWrite, text writing, want string) {
 			got += r.Outcome
 			written = i > 0 && records[i-1].Command == r.Command
 		}
+		if r.Match != nil {
+			got, written = got+r.Match.Outcome, true
+		}
 	}
 	passes := want == flagged || want == overridden
 	explained := strings.Contains(answer, "Ask Compliance") || strings.Contains(answer, "ERROR_CONTENT_")

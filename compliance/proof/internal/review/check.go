@@ -6,6 +6,8 @@
 package review
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -72,6 +74,9 @@ type Check struct {
 	unsalted  int
 	faults    []string
 	labelsFor []event.Offset
+
+	assignmentsFor []event.Offset // the concealed events that are not the report's own
+	hasConcealed   bool           // the index lists matches under event.ConcealedAuthor
 }
 
 // New returns the check of a supervision for a time. With the zero Range it needs only the events of DirectoryKinds and
@@ -86,8 +91,8 @@ func New(id event.SupervisionID, asked event.Period, events Range) *Check {
 	}
 }
 
-// Add takes the next event, which it may keep, and its label, which is nil if the report does not have it. The last
-// event is the marker of the index.
+// Add takes the next event, which it may keep, and its label, which is nil if the report does not have it. The
+// assignment of a concealed event can take the place of its label. The last event is the marker of the index.
 func (c *Check) Add(e *event.Head, label []byte) error {
 	if c.marker != 0 {
 		return fmt.Errorf("event %d is after the marker of the index", e.Offset)
@@ -95,10 +100,7 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	if !e.Salted {
 		c.unsalted++
 	}
-	if c.ignores(e) {
-		return nil
-	}
-	if err := c.openLabel(e, label); err != nil {
+	if isOwn, err := c.open(e, label); err != nil || !isOwn {
 		return err
 	}
 	switch v := e.Event.(type) {
@@ -134,6 +136,44 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	return nil
 }
 
+// open reads as much of an event as the report needs, and reports whether the event concerns the report.
+func (c *Check) open(e *event.Head, part []byte) (isOwn bool, err error) {
+	if e.AssignmentHash == nil {
+		if c.ignores(e) {
+			return false, nil
+		}
+		return true, c.openLabel(e, part)
+	}
+	sum := sha256.Sum256(part)
+	isLabel := bytes.Equal(sum[:], e.LabelHash)
+	switch {
+	case isLabel:
+		err = e.OpenLabel(part)
+	case part != nil:
+		err = e.OpenAssignment(part)
+	default:
+		err = missingLabel(e)
+	}
+	if err != nil {
+		return false, err
+	}
+	match, isMatch := e.Event.(*event.ContentMatched)
+	isOwn = !c.ignores(e)
+	switch isAssigned := isOwn || isMatch && slices.Contains(match.Supervisions, c.id); {
+	case !isAssigned:
+		c.assignmentsFor = append(c.assignmentsFor, e.Offset)
+	case isLabel:
+		c.labelsFor = append(c.labelsFor, e.Offset)
+	default:
+		return false, missingLabel(e)
+	}
+	return isOwn, nil
+}
+
+func missingLabel(e *event.Head) error {
+	return fmt.Errorf("the label of event %d (%s) is missing", e.Offset, e.Kind())
+}
+
 // ignores reports whether an event is about another supervision, another time, or somebody who is not supervised.
 func (c *Check) ignores(e *event.Head) bool {
 	switch v := e.Event.(type) {
@@ -167,15 +207,23 @@ func (c *Check) openLabel(e *event.Head, label []byte) error {
 		if label != nil { // without it, the report has the id
 			return e.OpenLabel(label)
 		}
+		return nil
 	case *event.SupervisionSet, *event.ReviewPeriodOpened, *event.ReviewPeriodClosed, *event.ContentPolicySet,
 		*event.ContentPolicyRemoved, *event.ContentMatched, *event.MessageReviewed:
-		if label == nil {
-			return fmt.Errorf("the label of event %d (%s) is missing", e.Offset, e.Kind())
+	case *event.Posted:
+		if !e.Concealed || e.Offset > c.events.Last {
+			return nil
 		}
-		c.labelsFor = append(c.labelsFor, e.Offset)
-		return e.OpenLabel(label)
+	default:
+		if !e.Concealed {
+			return nil
+		}
 	}
-	return nil
+	if label == nil {
+		return missingLabel(e)
+	}
+	c.labelsFor = append(c.labelsFor, e.Offset)
+	return e.OpenLabel(label)
 }
 
 func (c *Check) addSupplement(e *event.Head) error {
@@ -196,7 +244,7 @@ func (c *Check) addSupplement(e *event.Head) error {
 	case *event.MessagesRemoved, *event.MessagesPurged, *event.TextsErased:
 		c.erasures[e.Offset] = &e.Envelope
 	case *event.IndexMarked:
-		c.marker, c.asOf = e.Offset, e.At
+		c.marker, c.asOf, c.hasConcealed = e.Offset, e.At, e.By == event.ConcealedAuthor
 	default:
 		return fmt.Errorf("event %d (%s) does not belong to the report", e.Offset, e.Kind())
 	}

@@ -203,8 +203,11 @@ func (c *Check) Scope() (Range, *index.SupervisionScope, error) {
 	}
 	last := periods[len(periods)-1]
 	r := Range{First: periods[0].first, Last: last.last, End: last.end.offset}
+	authors := c.membersDuring(r.First, r.End) // the match of the last text follows it
+	if c.hasConcealed {
+		authors[event.ConcealedAuthor] = event.OffsetRanges{{First: r.First, Last: r.End}}
+	}
 	return r, &index.SupervisionScope{
-		ID: c.id, Events: event.OffsetRange{First: r.First, Last: r.Last}, Directory: DirectoryKinds,
-		Members: c.membersDuring(r.First, r.End), // the match of the last text follows it
+		ID: c.id, Events: event.OffsetRange{First: r.First, Last: r.Last}, Directory: DirectoryKinds, Members: authors,
 	}, nil
 }

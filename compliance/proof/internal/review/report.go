@@ -30,6 +30,9 @@ type Report struct {
 	Files    []File         // that a verifier compares
 	Labels   []event.Offset // the events whose labels it needs, ascending. Those from before format 0.3 have none
 
+	// Assignments are the concealed events of which it needs only the assignment, ascending.
+	Assignments []event.Offset
+
 	Violations  int  // items whose latest verdict is a violation. Reported messages are no items
 	QueuesFiles bool // for some of the time, every message with a file became an item
 
@@ -79,7 +82,7 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 		{"unsupervised.csv", table(unsupervisedColumns, r.unsupervisedRows)},
 	}
 	slices.Sort(c.labelsFor)
-	r.Labels = slices.Compact(c.labelsFor)
+	r.Labels, r.Assignments = slices.Compact(c.labelsFor), c.assignmentsFor
 	return r, nil
 }
 

@@ -24,8 +24,8 @@ func Covers(s *state.State, info *event.ContentPolicyInfo, author event.Principa
 		(len(info.Users) == 0 || oversight.ListsAny(info.Users, s.Dir.Containing(author)))
 }
 
-// Enforce checks the texts of a decision against the content policies. It puts a record after each event that matches,
-// or refuses the decision. The refusal of a blocked text has its record as the attempt.
+// Enforce checks the texts of a decision against the content policies. It puts a record into each post and after each
+// other event that matches, or refuses the decision. The refusal of a blocked text has its record as the attempt.
 func (d Decider) Enforce(out rules.Decision) (rules.Decision, error) {
 	if d.State.Oversight.PolicyCount() == 0 || d.Screening == rules.ScreenNothing {
 		return out, nil
@@ -61,6 +61,10 @@ func (d Decider) Enforce(out rules.Decision) (rules.Decision, error) {
 			outcome = event.OutcomeOverridden
 		case found.action == event.ActionWarn && d.canBeWarned(e):
 			return rules.Decision{}, found.refuse(refusal.CauseContentWarning, "warns against")
+		}
+		if posted, ok := e.Event.(*event.Posted); ok && d.State.Uses(event.Format08) {
+			posted.Match = &event.PostedMatch{Outcome: outcome, Written: found.field, Matches: found.matches}
+			continue
 		}
 		out.Events = slices.Insert(out.Events, i+1, d.record(e, &found, outcome))
 	}

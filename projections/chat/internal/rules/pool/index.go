@@ -13,7 +13,11 @@ func (d Decider) MarkIndex(c *chatcmd.MarkIndex) (rules.Decision, error) {
 	if c.Version == 0 {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot mark the index: it has no version")
 	}
-	return d.One("", &event.IndexMarked{Version: c.Version}, rules.Result{})
+	marker := d.Draft("", &event.IndexMarked{Version: c.Version})
+	if d.State.Uses(event.Format08) {
+		marker.By = event.ConcealedAuthor
+	}
+	return rules.Decision{Events: []event.Draft{marker}}, nil
 }
 
 func (d Decider) CommitIndex(c *chatcmd.CommitIndex) (rules.Decision, error) {

@@ -1,0 +1,190 @@
+package compliance_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	"parley/compliance/jsonl"
+	"parley/compliance/proof"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/views/eventindex"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// newWatchedFirm returns a firm in which Ann and Ben have the same chat in the lobby, whoever is watched. That person
+// is supervised, has one message flagged and reviewed, and one text blocked.
+func newWatchedFirm(t *testing.T, watched string) *history {
+	h := &history{firm: newFirm(t), salted: 1}
+	users := []event.Principal{staff(watched)}
+	setPolicy := func(name string, action event.PolicyAction, term string) {
+		info := event.ContentPolicyInfo{Action: action, Users: users, Terms: []string{term}}
+		h.Must(trusted(&chatcmd.SetContentPolicy{Name: name, Info: info}))
+	}
+	setPolicy("Heron", event.ActionFlag, "fabrikam")
+	setPolicy("Stork", event.ActionBlock, "guarantee")
+	const day = 24 * 60 * 60
+	h.Must(trusted(&chatcmd.SetSupervision{
+		Name: "Desk", Seed: chatcmd.SealedSeed{SHA256: make([]byte, 32), Secret: event.Secret{Sealed: []byte{1}}},
+		Info: event.SupervisionInfo{
+			Users: users, Reviewers: []event.Principal{staff("eve")}, EverySeconds: day, DueSeconds: day,
+		},
+	}))
+	var flagged chat.Outcome
+	for _, name := range []string{"ann", "ben"} {
+		h.try(name, &chat.Join{Rooms: []event.RoomID{firmLobby}})
+		h.try(name, &chat.Post{Room: firmLobby, Text: "good morning"})
+		if posted := h.try(name, &chat.Post{Room: firmLobby, Text: "any view on Fabrikam?"}); name == watched {
+			flagged = posted
+		}
+	}
+	h.try(watched, &chat.Post{Room: firmLobby, Text: "I guarantee it"})
+	h.Must(trusted(&chat.RecordRead{
+		What:  "review.read",
+		Shown: &[]event.Hit{{Room: firmLobby, MessageID: flagged.Result.MessageID}},
+		Items: &[]event.ReviewItem{{Supervision: 1, Offset: flagged.Offset}},
+	}))
+	h.try("ann", &chat.Post{Room: firmLobby, Text: "goodbye"})
+	return h
+}
+
+// Proofs with all events have these bytes, and the index follows from them.
+func TestStoredBytesDoNotShowWhoIsWatched(t *testing.T) {
+	ann, ben := newWatchedFirm(t, "ann").ledger(), newWatchedFirm(t, "ben").ledger()
+	if len(ann.events) != len(ben.events) {
+		t.Fatalf("the pools have %d and %d events", len(ann.events), len(ben.events))
+	}
+	open := func(l *ledger, i int) (event.Meta, event.Event, int) {
+		stored := l.entries[i].Stored(0)
+		head, err := event.ParseHead(l.events[i].Offset, l.events[i].At, stored)
+		noError(t, err)
+		return head.Meta, head.Event, len(stored)
+	}
+	for i := range len(ann.events) - 1 { // the last event has the root of the index
+		meta, e, size := open(ann, i)
+		if otherMeta, other, otherSize := open(ben, i); meta != otherMeta || size != otherSize ||
+			!reflect.DeepEqual(e, other) {
+			t.Errorf("event %d is %+v %+v, or %+v %+v", i+1, meta, e, otherMeta, other)
+		}
+	}
+	if got, want := ann.actsOf(t, "ann"), ben.actsOf(t, "ann"); !slices.Equal(got, want) || len(got) != 4 {
+		t.Errorf("the index lists the events %v or %v for Ann", got, want)
+	}
+}
+
+func (l *ledger) actsOf(t *testing.T, name string) (offsets []event.Offset) {
+	all := eventindex.Query{
+		Wanted: func(eventindex.Bounds) bool { return true },
+		Open: func(e *event.Envelope, _ event.Time) (eventindex.Opening, error) {
+			offsets = append(offsets, e.Offset)
+			return eventindex.OpenKind, nil
+		},
+	}
+	noError(t, l.index.Prover().Prove(t.Context(), io.Discard, eventindex.Request{
+		Subject: eventindex.Address(staff(name)), Lists: map[eventindex.List]eventindex.Query{eventindex.Acts: all},
+	}))
+	return offsets
+}
+
+var hashInText = regexp.MustCompile(`[0-9a-f]{64}`)
+
+func TestExportsDoNotShowWhoIsWatched(t *testing.T) {
+	ann, ben := newWatchedFirm(t, "ann").ledger(), newWatchedFirm(t, "ben").ledger()
+	for _, format := range append(slices.Clone(caseKinds), rsmfKind) {
+		for _, q := range []compliance.Asked{
+			{People: []string{"ann"}, WithRooms: true, SelectedOnly: true}, {People: []string{"ann"}},
+			{Rooms: []string{"Lobby"}, SelectedOnly: true}, {Rooms: []string{"Lobby"}},
+		} {
+			q.WithoutMatches = true
+			watched, key := ann.exportPeriod(t, format, q)
+			other, _ := ben.exportPeriod(t, format, q)
+			verified(t, watched, key)
+			if len(watched) != len(other) {
+				t.Fatalf("%s %+v: the exports have other files", format.Name, q)
+			}
+			for name, file := range watched {
+				is, want := file.Data, other[name].Data
+				isSame := len(is) == len(want) || name == proof.FileIndex // the path to its root has a random length
+				if strings.HasPrefix(name, "case-") {
+					isSame = bytes.Equal(hashInText.ReplaceAll(is, nil), hashInText.ReplaceAll(want, nil))
+				}
+				if !isSame {
+					t.Errorf("%s %+v: %s differs:\n%q\n%q", format.Name, q, name, is, want)
+				}
+			}
+		}
+	}
+}
+
+func archiveText(dir fstest.MapFS, partOfName string) (all string) {
+	for _, name := range slices.Sorted(maps.Keys(dir)) {
+		if strings.Contains(name, partOfName) {
+			all += string(dir[name].Data)
+		}
+	}
+	return all
+}
+
+func TestExportWithMatchesHasThoseOfItsPeople(t *testing.T) {
+	l := newWatchedFirm(t, "ann").ledger()
+	for _, format := range append(slices.Clone(caseKinds), rsmfKind) {
+		for _, selectedOnly := range []bool{true, false} {
+			for _, name := range []string{"ann", "ben"} {
+				q := compliance.Asked{People: []string{name}, SelectedOnly: selectedOnly}
+				dir, key := l.exportPeriod(t, format, q)
+				verified(t, dir, key)
+				isShown := name == "ann" && (format.Name == "jsonl" || format.Name == "csv")
+				for _, secret := range []string{"Heron", "fabrikam", "supervisions", "Stork", "I guarantee it"} {
+					if strings.Contains(archiveText(dir, "case-"), secret) != isShown {
+						t.Errorf("%s %+v: has %q: %t", format.Name, q, secret, !isShown)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestFeedOfMatchesHasFlaggedPosts(t *testing.T) {
+	for _, kinds := range [][]string{nil, {"content_matched"}} {
+		synctest.Test(t, func(t *testing.T) {
+			h, disk := newWatchedFirm(t, "ann"), adaptertest.NewDisk()
+			config := compliance.FeedsConfig{Make: func(cut, now *event.FeedInfo) (compliance.Adapter, error) {
+				options := compliance.OptionsOf(new(jsonl.Kind.Effective(cut, now)))
+				adapter, err := jsonl.Kind.New(compliance.Env{Node: "n1", FS: disk}, options)
+				return adapter, errors.Join(err, options.Err())
+			}}
+			done := make(chan error, 1)
+			ctx, stop := context.WithCancel(t.Context())
+			go func() { done <- compliance.NewFeeds(config, h.Node("n1"), h.World, nil).Run(ctx) }()
+			setFeed(h.World, "f", func(i *event.FeedInfo) { i.Adapter, i.Kinds = jsonl.Name, kinds })
+			time.Sleep(time.Minute)
+			stop()
+			noError(t, <-done)
+
+			dir, key := newLedger(t, h.World, 0).prove(t, "f", 1, 0, disk.Files("/a"))
+			if report := verified(t, dir, key); !report.Said.Compared {
+				t.Errorf("%v: the files were not compared", kinds)
+			}
+			const match = `"match":{"outcome":"flagged","written":"message","matches":[{"policy":"Heron"`
+			text := archiveText(dir, ".jsonl")
+			if !strings.Contains(text, match) ||
+				!strings.Contains(text, `"kind":"content_matched","by":"`+string(staff("ann"))) ||
+				strings.Contains(text, "good morning") != (kinds == nil) {
+				t.Errorf("%v: the archive has %s", kinds, text)
+			}
+		})
+	}
+}
