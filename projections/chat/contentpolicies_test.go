@@ -104,7 +104,8 @@ func TestFlaggedTextGetsTheNextOffset(t *testing.T) {
 		origin.ID = HashID("once", string(rune('a'+i)))
 		next := s.s.Offset() + 1
 		first, again := s.must(origin, c), s.must(origin, c)
-		if !event.FollowsItsText(first.Events[1].Event) || first.Offset != next || again.Offset != next {
+		match, item := event.MatchOf(&event.Envelope{Offset: s.s.Offset(), Event: first.Events[i].Event})
+		if match == nil || item != next || first.Offset != next || again.Offset != next {
 			t.Errorf("%T: want offset %d; first %+v, then %+v", c, next, first, again)
 		}
 	}
