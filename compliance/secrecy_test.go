@@ -23,6 +23,7 @@ import (
 	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 )
 
 // newWatchedFirm returns a firm in which Ann and Ben have the same chat in the lobby, whoever is watched. That person
@@ -36,6 +37,9 @@ func newWatchedFirm(t *testing.T, watched string) *history {
 	}
 	setPolicy("Heron", event.ActionFlag, "fabrikam")
 	setPolicy("Stork", event.ActionBlock, "guarantee")
+	reviewer, err := roles.Of("reviewer")
+	noError(t, err)
+	h.Must(trusted(&chat.ChangeAdmin{Admin: staff("eve"), Roles: reviewer}))
 	const day = 24 * 60 * 60
 	h.Must(trusted(&chatcmd.SetSupervision{
 		Name: "Desk", Seed: chatcmd.SealedSeed{SHA256: make([]byte, 32), Secret: event.Secret{Sealed: []byte{1}}},
@@ -109,8 +113,8 @@ func TestExportsDoNotShowWhoIsWatched(t *testing.T) {
 			{Rooms: []string{"Lobby"}, SelectedOnly: true}, {Rooms: []string{"Lobby"}},
 		} {
 			q.WithoutMatches = true
-			watched, key := ann.exportPeriod(t, format, q)
-			other, _ := ben.exportPeriod(t, format, q)
+			watched, key := ann.exportAll(t, format, q)
+			other, _ := ben.exportAll(t, format, q)
 			verified(t, watched, key)
 			if len(watched) != len(other) {
 				t.Fatalf("%s %+v: the exports have other files", format.Name, q)
@@ -144,7 +148,7 @@ func TestExportWithMatchesHasThoseOfItsPeople(t *testing.T) {
 		for _, selectedOnly := range []bool{true, false} {
 			for _, name := range []string{"ann", "ben"} {
 				q := compliance.Asked{People: []string{name}, SelectedOnly: selectedOnly}
-				dir, key := l.exportPeriod(t, format, q)
+				dir, key := l.exportAll(t, format, q)
 				verified(t, dir, key)
 				isShown := name == "ann" && (format.Name == "jsonl" || format.Name == "csv")
 				for _, secret := range []string{"Heron", "fabrikam", "supervisions", "Stork", "I guarantee it"} {
@@ -155,6 +159,16 @@ func TestExportWithMatchesHasThoseOfItsPeople(t *testing.T) {
 			}
 		}
 	}
+}
+
+// hashedWorld gives the events with their hashes, which an archive in jsonl has.
+type hashedWorld struct {
+	*adaptertest.World
+	t *testing.T
+}
+
+func (w hashedWorld) Read(from event.Offset, limit int) ([]event.Envelope, error) {
+	return newLedger(w.t, w.World, 0).Read(from, limit)
 }
 
 func TestFeedOfMatchesHasFlaggedPosts(t *testing.T) {
@@ -168,7 +182,7 @@ func TestFeedOfMatchesHasFlaggedPosts(t *testing.T) {
 			}}
 			done := make(chan error, 1)
 			ctx, stop := context.WithCancel(t.Context())
-			go func() { done <- compliance.NewFeeds(config, h.Node("n1"), h.World, nil).Run(ctx) }()
+			go func() { done <- compliance.NewFeeds(config, h.Node("n1"), hashedWorld{h.World, t}, nil).Run(ctx) }()
 			setFeed(h.World, "f", func(i *event.FeedInfo) { i.Adapter, i.Kinds = jsonl.Name, kinds })
 			time.Sleep(time.Minute)
 			stop()

@@ -113,6 +113,10 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 					PostedAt: x.PostedAt, Importer: x.Importer, Text: n.Text})
 			}
 		})
+		if event.IsFlaggedPost(e.Event) { // its match gets the row that other matches have
+			e = event.AsMatch(e)
+			whole, none = render.Act{At: e.At, Offset: e.Offset, By: e.By}, true
+		}
 		if err == nil && none && cut.Whole() {
 			x := whole
 			x.Text, x.Erased = "", e.Erased

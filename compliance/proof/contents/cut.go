@@ -101,6 +101,10 @@ func (c *Cut) Add(e *event.Head, lost bool) {
 				}
 				acts = append(acts, whole)
 			}
+			if c.Case && c.Settings.Adapter == "csv" && event.IsFlaggedPost(e.Event) {
+				match := &event.Head{Envelope: event.AsMatch(e.Envelope)}
+				acts = append(acts, act{what: other, event: match, by: c.scene.person(e.By), erased: e.Erased})
+			}
 			for _, a := range acts {
 				c.converse(a)
 			}
