@@ -45,6 +45,7 @@ const (
 	FeatureRecipients     Feature = "recipients"
 	FeatureSalts          Feature = "salts"
 	FeatureForwards       Feature = "forwards"
+	FeatureConcealed      Feature = "concealed_events"
 	featureTexts          Feature = "texts"
 	featureLinkedFiles    Feature = "linked_files"
 	featureIndex          Feature = "index"
@@ -72,7 +73,6 @@ var (
 	barrierKinds = []Kind{KindBarrier, KindShortBarrier}
 	reportKinds  = []Kind{KindBarrier, KindShortBarrier, KindSupervision}
 	signedKinds  = slices.Concat(exportKinds, reportKinds)
-	allKinds     = slices.Concat(recordKinds, reportKinds)
 )
 
 // features has all features that this version knows. docs/spec/proof.md has the same table.
@@ -85,7 +85,7 @@ var features = []featureRule{
 	{name: featureLinkedFiles, kinds: exportKinds, always: exportKinds},
 	{name: featureLosses, kinds: signedKinds, always: signedKinds},
 	{name: featureCover, kinds: signedKinds, always: reportKinds, usedBy: (*Proof).hasPagesWithSignedCover},
-	{name: "concealed_events", kinds: allKinds, always: allKinds},
+	{name: FeatureConcealed, kinds: slices.Concat(recordKinds, []Kind{KindSupervision})},
 	{name: featureFindings, kinds: barrierKinds, always: barrierKinds},
 	{name: featureIndirectAccess, kinds: barrierKinds, always: barrierKinds},
 	{name: featureRSMFJoins, kinds: exportKinds, usedBy: (*Proof).hasRSMFWithJoins},

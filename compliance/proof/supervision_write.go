@@ -138,6 +138,9 @@ func (w *supervisionWriter) selectEvents() error {
 	if err != nil {
 		return err
 	}
+	if scope.Members[event.ConcealedAuthor] != nil {
+		w.proof.Require(FeatureConcealed)
+	}
 	w.proof.First, w.proof.Last, w.proof.End = events.First, events.Last, events.End
 	return w.writeFile(FileIndex, func(to io.Writer) error {
 		indexed, err := w.WriteIndex(w.ctx, to, scope.ID, scope.Events, scope.Members, scope.Directory)

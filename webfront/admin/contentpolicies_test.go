@@ -209,10 +209,15 @@ func TestMatchedTermsGoWithTheirMessage(t *testing.T) {
 	p := newPlace(t, true)
 	p.setContentPolicy(`{"action":"flag","terms":["secret"]}`)
 	p.say("alice", "a secret")
-	match := p.head()
+	removed := p.head()
 	p.say("alice", "another secret")
 	p.takes(1, rm, `{"id":1,"remove":true}`)
-	p.erased(match)
+	p.erased() // no event beside the message
+	for offset, terms := range map[event.Offset]int{removed: 0, removed + 1: 1} {
+		if match, _ := event.MatchOf(new(p.at(offset))); match == nil || len(match.Matches) != terms {
+			t.Errorf("event %d has the match %+v", offset, match)
+		}
+	}
 }
 
 // The match lies between the change and its reason.

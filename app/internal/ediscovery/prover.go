@@ -244,10 +244,11 @@ func (p *Prover) setFeedFeatures(ctx context.Context, of *proof.Proof) error {
 	if named {
 		of.Require(proof.FeatureRecipients)
 	}
-	if !p.Views.State().Uses(event.Format08) {
-		of.UseFormatOf07()
-	} else {
+	if p.Views.State().Uses(event.Format08) {
+		of.Require(proof.FeatureConcealed)
 		of.Require(proof.FeatureSalts)
+	} else {
+		of.UseFormatOf07()
 	}
 	return err
 }

@@ -232,6 +232,9 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 			return err
 		}
 	}
+	if w.Now.Uses(event.Format08) {
+		made.Require(proof.FeatureConcealed)
+	}
 	encoded, err := made.Encode()
 	if err != nil {
 		return err
