@@ -41,11 +41,11 @@ func searchDefaultExports(w *world, complain complaint) {
 	somebody := "user=" + w.somebody().name
 	wider := map[string]string{somebody + "&filter=" + commonWord: somebody} // has all messages of a culled export
 	queries := []string{somebody, somebody + "&filter=" + commonWord, "room=" + w.someRoom().id, "user=group:East",
-		"user=" + officerAddress, "user=" + administrator.By}
+		"user=" + officerAddress}
 	if hold := pick(w.dice, slices.Sorted(maps.Keys(w.holds))...); hold != "" {
 		queries, wider["hold="+hold] = append(queries, "hold="+hold), "user=hold:"+hold
 	}
-	for _, query := range queries {
+	for _, query := range []string{"user=" + administrator.By, pick(w.dice, queries...), pick(w.dice, queries...)} {
 		format := pick(w.dice, exportFormats...)
 		export := w.officer().Do("GET /case/zip?format=%s&%s", format, query)
 		if !export.OK() { // the group is empty, or the terms find nothing

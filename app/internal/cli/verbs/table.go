@@ -674,7 +674,7 @@ var ExportOptions = []Option{
 		Help: "only these categories, their rooms and messages", Default: "all"},
 	{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
 		Help: "only messages posted at this time or later"},
-	{Name: "files", Kind: Flag, Default: "true", Help: "also export the files that the exported messages link to"},
+	{Name: "files", Kind: Flag, Help: "also export the files that the exported messages link to"},
 	{Name: "disable-exported-nodes", Kind: Switch, Help: "disable the exported rooms when the file is complete"},
 	{Name: "report", Value: "FILE", Help: "write a report about the export into this file, as an HTML page"},
 	force,
