@@ -195,8 +195,8 @@ var plantedBugs = append([]plantedBug{
 	{cullingOracle, "an export has a word of a message that it only lists",
 		"post#1 post#2 post#3 post#4 post#5", planted.Bug{
 			Name: "an export by terms lists nothing", File: "app/internal/ediscovery/prover_culling.go",
-			Is: "return chosen, nil", Becomes: `if BUG { chosen.Plan.Listed = nil }
-			return chosen, nil`,
+			Is: "var unreadFiles string", Becomes: `if BUG && chosen.Plan != nil { chosen.Plan.Listed = nil }
+			var unreadFiles string`,
 		}},
 	{termListOracle, "a list finds other messages than its terms", "post#1 post#2 post#3 post#4 post#5", planted.Bug{
 		Name: "a list loses its first term", File: "internal/text/compliancequery/query.go",

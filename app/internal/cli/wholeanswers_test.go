@@ -9,9 +9,9 @@ import (
 
 func TestNodeOfThePreviousReleaseIsAskedForItsWholeAnswer(t *testing.T) {
 	for line, want := range map[string]string{
-		"message find --json":               "GET /messages/page?all_texts=true ",
-		"message find --all-texts":          "GET /messages/page?all_texts=true ",
-		"message find --all-texts=false":    "GET /messages/page?all_texts=false ",
+		"message find --json":               "GET /messages/page?all_texts=true&file_contents=true ",
+		"message find --all-texts":          "GET /messages/page?all_texts=true&file_contents=true ",
+		"message find --all-texts=false":    "GET /messages/page?all_texts=false&file_contents=true ",
 		"message context Lobby":             "GET /rooms/Lobby/conversation?all_texts=true ",
 		"message readers Lobby":             "GET /rooms/Lobby/readers ",
 		"message readers Lobby --csv":       "GET /rooms/Lobby/readers?csv=true&via=true ",
