@@ -307,10 +307,9 @@ func TestTamperingWithACulledExport(t *testing.T) {
 		} {
 			for _, cutMark := range []string{"", "\ufeff"} {
 				content := bytes.TrimPrefix(x.dir[name].Data, []byte(cutMark))
-				before, _, _ := bytes.Cut(content, []byte(change[0]))
 				altered := bytes.Replace(content, []byte(change[0]), []byte(change[1]), 1)
 				found := findings(t, x.dir, x.key, name, altered)
-				expect("a letter is altered", found, fmt.Sprintf("line %d must be", 1+bytes.Count(before, []byte("\n"))))
+				expect("a letter is altered", found, fmt.Sprintf("line %d must be", lineOf(content, change[0])))
 				expect("a letter is altered", found, change[1])
 				if strings.Contains(found, "probably") || strings.Contains(found, "byte order mark") {
 					t.Errorf("the verifier guesses a cause: %s", found)

@@ -265,7 +265,8 @@ func TestCauses(t *testing.T) {
 		{"v3", "v1.vkey", "", "", nil, "not signed with the given key contoso.test/parley+c6d42478, but with contoso.test/parley+1d99a2ea"},
 		{"v2", "v1.vkey", "", "", nil, "contoso.test/parley+c6d42478, is not a key of this pool"},
 		{"v2", "v2.vkey", "", "keys.json", gone, "keys.json is missing"},
-		{"v3", "v3.vkey", "", "few-00000000000000000033-00000000000000000036.csv", marked, "begins with a byte order mark"},
+		{"v3", "v3.vkey", "", "few-00000000000000000033-00000000000000000036.csv", marked,
+			"begins with a byte order mark"},
 		{"v3", "v3.vkey", "", "proof.json", later("parley-proof/99"), `proof.json: has the format "parley-proof/99": this program is too old`},
 		{"v3", "v1.vkey", "", "proof.json", later("parley-other/1"), "too old"},
 		{"v2", "v2.vkey", "", "keys.json", later("parley-keys/99"), `keys.json: has the format "parley-keys/99": this program is too old`},
@@ -277,7 +278,8 @@ func TestCauses(t *testing.T) {
 		{"v1", "v1.vkey", "v1.since", "since", crlf, ""},
 		{"v1", "v1.vkey", "v1.since", "since", func(s string) string { return s + "\r\n" }, ""},
 		{"v1", "v1.vkey", "v1.since", "since", strings.TrimSpace, ""},
-		{"v1", "v1.vkey", "v1.since", "since", func(s string) string { return strings.ReplaceAll(s, "\n", "\n ") }, "is not a signed checkpoint"},
+		{"v1", "v1.vkey", "v1.since", "since", func(s string) string { return strings.ReplaceAll(s, "\n", "\n ") },
+			"is not a signed checkpoint"},
 	} {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("testdata/"+c.proof)); err != nil {

@@ -23,7 +23,8 @@ func TestProofOfAWall(t *testing.T) {
 		{[]string{restored}, 0, `^proven in part: .*The remaining records show(?s:.*)\ngap: (?s:.*)` +
 			`\n\nHELD(?s:.*)\nNOT COVERED: from 2026-03-04 09:48`},
 		{[]string{"--complete", restored}, 1, `^wall: the pool was restored or recovered, and any events from 2026-03-04T09:48.* to 2026-03-04T10:48`},
-		{[]string{breached}, 1, `^entries: the information barrier did not hold; breaches: 1\n\nNOT HELD(?s:.*)room "Town hall": bea@contoso.test \(side B\) read the history, and it is frozen\n`},
+		{[]string{breached}, 1, `^entries: the information barrier did not hold; breaches: 1\n\nNOT HELD(?s:.*)` +
+			`room "Town hall": bea@contoso.test \(side B\) read the history, and it is frozen\n`},
 		{[]string{"--quiet", breached}, 1, `^entries: the information barrier did not hold; breaches: 1\n$`},
 	} {
 		code, out, errs := verify(append([]string{"--key", "testdata/wall1.vkey"}, c.args...)...)

@@ -1,7 +1,7 @@
 package proof
 
 // The cover of a proof is index.html, and for a report also report.txt. Its wording is free to change, so no verifier
-// demands the words that it would write itself. Instead the pool signs the cover's hashes and the result that it states.
+// demands the words that it would write itself. The pool signs the cover's hashes and its result instead.
 
 import (
 	"bytes"

@@ -179,7 +179,8 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	l.listCount(verdict.Withheld, said.WithheldOutside, "Other records withheld because they can quote such a room")
 	if said.Withheld > 0 { // lawyers take "withheld content" for privilege
 		*l = append(*l, verdict.Gap{Kind: verdict.Withheld, Name: "omitted search words",
-			Text: fmt.Sprintf("Searches whose words are withheld because they covered other rooms: %d.", said.Withheld)})
+			Text: fmt.Sprintf("Searches whose words are withheld because they covered other rooms: %d.",
+				said.Withheld)})
 	}
 	if c.Later != nil {
 		l.listCount(verdict.LeftOut, c.Later.Messages,

@@ -80,7 +80,8 @@ func (r oldCover) addUndelivered(l *gapList) {
 	limitOldCount(l, verdict.MissingFiles, said.Shared.Filtered, "Attachments that the archive's filter left out")
 	limitOldCount(l, verdict.MissingFiles, said.Shared.Unselected, "Attachments that this older kind of export lacks")
 	limitOldCount(l, verdict.MissingFiles, said.Addressed.Missing, "Attachments that the server no longer had")
-	limitOldCount(l, verdict.RefusedMail, len(r.Refused), "Mails that the archive lacks, because its server refused them")
+	limitOldCount(l, verdict.RefusedMail, len(r.Refused),
+		"Mails that the archive lacks, because its server refused them")
 }
 
 const oldErasedMessages = "Messages whose texts were erased, so that only author and time remain"

@@ -53,7 +53,8 @@ func (r oldCover) verdict06(gaps gapList) verdict.Verdict {
 	case r.Supervision != nil:
 		v.ConcludeInOldWords(genuine+records+" show that no sampled or flagged message still awaits its review.", "")
 	default:
-		v.ConcludeInOldWords("This export is genuine: nothing was added or changed since the server recorded it.", whole)
+		v.ConcludeInOldWords("This export is genuine: nothing was added or changed since the server recorded it.",
+			whole)
 	}
 	return v
 }
@@ -258,7 +259,8 @@ func (r oldCover) withErasures(gaps gapList) gapList {
 	more.listCount(verdict.Erased, r.Said.culledMaybeErased,
 		"Listed or withheld messages that may have been erased, so that nobody could search them")
 	more = append(more, r.Said.erasures.OldGaps()...)
-	total := slices.IndexFunc(gaps, func(gap verdict.Gap) bool { return strings.HasPrefix(gap.Text, oldErasedMessages) })
+	isTotal := func(gap verdict.Gap) bool { return strings.HasPrefix(gap.Text, oldErasedMessages) }
+	total := slices.IndexFunc(gaps, isTotal)
 	if total < 0 {
 		return append(gaps, more...)
 	}

@@ -11,8 +11,9 @@
 //	texts        the labels and bodies of the events that the files show
 //	recipients   the recipients of the messages and their attachments, if the files have them
 //	keys.json    how the pool's signing key was replaced; absent if it never was
-//	proof.json   the place of the entries in the Merkle tree: the hashes that cover the events before the entries,
-//	             and the hashes that lead from the last entry to the checkpoint
+//	cover        the pool's signature of index.html and report.txt, if the proof has them
+//	proof.json   the kind of the proof, the features that it requires, and the place of the entries in the Merkle
+//	             tree: the hashes of the events before them, and those that lead from the last one to the checkpoint
 //	files        a directory with the files that users shared, if the feed has archived them
 //	...          the files of the feed
 //
@@ -241,7 +242,8 @@ func ParseProof(b []byte) (*Proof, error) {
 		return nil, fmt.Errorf("%s was changed after it was written", FileProof)
 	}
 	if p.Case != nil && (p.Feed != CaseName || !slices.Contains(CaseAdapters, p.Adapter)) {
-		return nil, fmt.Errorf("%s names the feed %q and the format %q; an export has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
+		return nil, fmt.Errorf("%s names the feed %q and the format %q; "+
+			"an export has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
 	}
 	if p.Case != nil {
 		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden(),
@@ -256,7 +258,8 @@ func ParseProof(b []byte) (*Proof, error) {
 		}
 	}
 	if p.Case != nil && !p.IsSelection() && uint64(p.End) != min(uint64(p.Last)+1, uint64(p.Size)) {
-		return nil, fmt.Errorf("%s: the events must end with event %d, the one after the last event of the export, but end with event %d", FileProof, min(uint64(p.Last)+1, uint64(p.Size)), p.End)
+		return nil, fmt.Errorf("%s: the events must end with event %d, the one after the last event of the export, "+
+			"but end with event %d", FileProof, min(uint64(p.Last)+1, uint64(p.Size)), p.End)
 	}
 	if p.First < 1 || p.Last < p.First || p.End < p.Last || p.End == p.Last && !isCase && !isReport ||
 		p.Size < 0 || uint64(p.End) > uint64(p.Size) {

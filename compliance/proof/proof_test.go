@@ -376,8 +376,10 @@ func TestWrongTypesAreNamedAsInJSON(t *testing.T) {
 func TestNull(t *testing.T) {
 	chain := new(tlog.Hash)
 	for _, p := range []proof.Proof{
-		{Format: "parley-proof/2", Feed: "f", First: 1, Last: 1, End: 2, Size: 2, Since: &proof.Since{Size: 2}, Chain: chain},
-		{Format: "parley-case/1", Feed: proof.CaseName, First: 1, Last: 2, End: 2, Size: 2, Adapter: "csv", Chain: chain, Case: new(proof.Case)},
+		{Format: "parley-proof/2", Feed: "f", First: 1, Last: 1, End: 2, Size: 2,
+			Since: &proof.Since{Size: 2}, Chain: chain},
+		{Format: "parley-case/1", Feed: proof.CaseName, First: 1, Last: 2, End: 2, Size: 2,
+			Adapter: "csv", Chain: chain, Case: new(proof.Case)},
 	} {
 		b, err := p.Encode()
 		if err != nil {

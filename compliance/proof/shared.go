@@ -122,7 +122,8 @@ func (v *verifier) noteExcluded(e *event.Head, cut *contents.Cut, s *sharing) {
 func (v *verifier) links(s *sharing) error {
 	if v.vouched != nil {
 		for _, f := range v.vouched.Files {
-			s.uploads[f.File] = upload{&event.FileUploaded{File: f.File, Extension: f.Extension, SHA256: f.SHA256}, "", "a message of the export links to"}
+			s.uploads[f.File] = upload{&event.FileUploaded{File: f.File, Extension: f.Extension, SHA256: f.SHA256},
+				"", "a message of the export links to"}
 		}
 	}
 	count := &v.report.Said.Shared

@@ -439,10 +439,12 @@ func TestAlteredProofOfAWall(t *testing.T) {
 		{"the statement", func(d fstest.MapFS) {
 			replace(t, d, proof.FileReport, ", except for the crossings and exemptions below", "")
 		}, "report.txt: is not the file that the pool signed: line 2"},
-		{"no crossings", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `Crossings: 1\n.*`, "Crossings: none") },
-			`must be "Crossings: 1"`},
+		{"no crossings", func(d fstest.MapFS) {
+			replace(t, d, proof.FileReport, `Crossings: 1\n.*`, "Crossings: none")
+		}, `must be "Crossings: 1"`},
 		{"no exemptions", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `Exemptions: 1\n.*`, "Exemptions: none") }, `must be "Exemptions: 1"`},
-		{"a cut report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `(?s)People who.*`, "") }, "report.txt: is not the"},
+		{"a cut report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `(?s)People who.*`, "") },
+			"report.txt: is not the"},
 		{"a longer report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `$`, "\nAll is well") }, "it must end with line"},
 		{"the period in the report", func(d fstest.MapFS) { replace(t, d, proof.FileReport, `"Deals", from 2026`, `"Deals", from 2025`) }, "line 1 must be"},
 		{"a later end", func(d fstest.MapFS) { replace(t, d, proof.FileProof, `"until": \d+`, `"until": 0`) }, "the events must end with the first one after the period"},

@@ -110,7 +110,8 @@ func TestRollingUpgrade(t *testing.T) {
 	p.useFeatures("mixed")
 	p.exportSelection("parley", "n1", early)
 	p.exportSelection("parley", "n3", early)
-	p.exportSelection(old, "n1", early)
+	contains(t, p.fails(old, "case", "export", "--room", "Lobby", "--out", filepath.Join(t.TempDir(), "new"),
+		"--server", "n1", "--until", early.UTC().Format(time.RFC3339Nano)), "too old")
 
 	contains(t, restartWith("parley", "n3"), "nodes can still go back to release "+previousRelease)
 	p.wantNodesWith("parley", previousRelease, 0)

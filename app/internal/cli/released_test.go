@@ -94,6 +94,9 @@ func TestWhatReleasesStored(t *testing.T) {
 				provesSelection(s)
 			}
 			keepsAll()
+			if !fixture.Upgraded {
+				provesFeedForRelease07(s, old)
+			}
 			s.run("projection", "rebuild", "--all")
 			hasFormat(t, s.run("pool", "upgrade", "finish"), event.NewestFormat)
 			keepsAll()
@@ -140,6 +143,15 @@ func continuesCheckpoint(s singleServer, checkpoint string) {
 	s.run("log", "verify", "--checkpoint", checkpoint, "--key", s.file("present.vkey"))
 }
 
+// provesFeedForRelease07 checks that release 0.7 can read the proof of a feed before the upgrade is finished.
+func provesFeedForRelease07(s singleServer, old string) {
+	s.t.Helper()
+	out := filepath.Join(s.t.TempDir(), "feed")
+	s.run("feed", "prove", "--feed", "to-csv", "--files", filepath.Join(old, "archives", "csv"), "--out", out)
+	proven(s.t, s.file("pool.vkey"), out)
+	contains(s.t, text(s.t, filepath.Join(out, proof.FileProof)), `"format": "parley-proof/3",`+"\n"+`  "feed"`)
+}
+
 // replaysArchives checks that the pool writes the archives of a fixture again, and proves them.
 func replaysArchives(s singleServer, fixture released.Fixture, old string) {
 	t := s.t
@@ -155,6 +167,7 @@ func replaysArchives(s singleServer, fixture released.Fixture, old string) {
 		s.run("case", "export", "--room", "Lobby", "--format", adapter, "--selected-only=false",
 			"--out", filepath.Join(out, "case"))
 		proven(t, s.file("pool.vkey"), filepath.Join(out, "feed"))
+		contains(t, text(t, filepath.Join(out, "feed", proof.FileProof)), proof.Format)
 		proven(t, s.file("pool.vkey"), filepath.Join(out, "case"))
 	}
 	// The fixtures lack these mails, but a replay compares them with the receipts.

@@ -41,7 +41,8 @@ func readCSV(b []byte) (out []item, err error) {
 				for {
 					part, rest, ok := strings.Cut(quoted, `"`)
 					if !ok {
-						return nil, fmt.Errorf("row %d has a quotation mark that is not closed (line %d)", len(out)+1, line)
+						return nil, fmt.Errorf("row %d has a quotation mark that is not closed (line %d)",
+							len(out)+1, line)
 					}
 					b.WriteString(part)
 					if quoted, ok = strings.CutPrefix(rest, `"`); !ok {

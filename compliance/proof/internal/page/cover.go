@@ -1,7 +1,7 @@
 package page
 
-// This file has the words of new covers. The pool signs a cover, and no verifier compares its words, so they are free to
-// change. Only the lists with pages of their own must stay; see lists.go.
+// This file has the words of new covers. The pool signs a cover, and no verifier compares its words, so they are free
+// to change. Only the lists with pages of their own must stay; see lists.go.
 
 import (
 	"cmp"

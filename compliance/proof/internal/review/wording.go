@@ -1,7 +1,8 @@
 package review
 
 // This file has the words of the cover and of report.txt. Verifiers compare the figures and the lines of the lists, so
-// a change there needs a feature of the proof. The titles, the summary and the sections with IsProse are free to change.
+// a change there needs a feature of the proof. The titles, the summary and the sections with IsProse are free
+// to change.
 
 import (
 	"cmp"
