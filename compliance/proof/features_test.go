@@ -90,8 +90,9 @@ func TestSpecificationHasEveryFeature(t *testing.T) {
 	_, section, _ := strings.Cut(string(page), "### Features\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	var described, known []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `(\\w+)`").FindAllStringSubmatch(section, -1) {
-		described = append(described, row[1])
+	firstCells := strings.Join(regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(section, -1), "")
+	for _, name := range regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(firstCells, -1) {
+		described = append(described, name[1])
 	}
 	for _, rule := range features {
 		known = append(known, string(rule.name))
