@@ -46,12 +46,12 @@ var groups = map[set]set{
 // exceptions says what single packages may import beyond the rule of their group.
 var exceptions = map[set]set{
 	testOnly:                        "internal/testutil/...",
-	"raftnode/submit raftnode/sim":  upToState,                             // they join Raft and the rules
-	"internal/past/walls":           "compliance/proof internal/admin/...", // its reports are for administrators
-	"internal/storage/archivewatch": "projections/receipts",                // it compares files with receipts
-	"internal/storage/locked":       upToViews + " compliance/...",         // it stores a feed with its proofs
-	"internal/front/answer":         "internal/admin/dump",                 // it knows the errors of queries
-	"compliance":                    caseRules,                             // they say what a case leaves out
+	"raftnode/submit raftnode/sim":  upToState,                               // they join Raft and the rules
+	"internal/past/walls":           "compliance/proof internal/admin/...",   // its reports are for administrators
+	"internal/storage/archivewatch": "projections/receipts compliance/proof", // it compares files with receipts
+	"internal/storage/locked":       upToViews + " compliance/...",           // it stores a feed with its proofs
+	"internal/front/answer":         "internal/admin/dump",                   // it knows the errors of queries
+	"compliance":                    caseRules,                               // they say what a case leaves out
 	verifier:                        verifierParts,
 }
 
