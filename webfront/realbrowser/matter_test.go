@@ -127,7 +127,8 @@ func TestFalcon(t *testing.T) {
 	b.visit("#/cases?room=Lobby&purpose=Request")
 	b.click(`//button[.="Count"]`)
 	const toWithhold = `//table[@aria-label="Messages to withhold"]`
-	b.find(toWithhold + `[count(.//a[.="Falcon"]) = 2]//tr[contains(., "It repeats")]//a[contains(., "Lobby, message")]`)
+	b.find(toWithhold + `[count(.//a[.="Falcon"]) = 2]`)
+	b.find(toWithhold + `//tr[contains(., "It repeats")]//a[contains(., "Lobby, message")]`)
 	b.inspect("export-with-marks")
 	b.click(labelled("//main", "Withhold what legal holds mark"))
 	b.click(`//button[.="Count"]`)

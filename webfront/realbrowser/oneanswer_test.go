@@ -60,7 +60,7 @@ func TestConsoleAndCommandsGiveOneAnswer(t *testing.T) {
 	b.answer("Set the hold")
 	b.find(`//main[.//h1="Console"]`)
 	p.verb(t, "hold", "set", "Command", "--user", "Research", "--reason", "Inquiry")
-	expectSame("hold", "hold", "revision", "set_at", "set_by", "unresolved")
+	expectSame("hold", "hold", "revision", "since", "set_at", "set_by", "unresolved")
 
 	b.visit("#/content-policies/new")
 	b.enter(field("Name"), "Console")

@@ -77,7 +77,7 @@ func (w *world) compareExportOfCommand(p *person, file string, complain complain
 	byCommand := w.pool.Run("case", "export", "--user", p.name, "--out", file)
 	written, err := os.ReadFile(file)
 	if byAPI.OK() != (err == nil) {
-		complain(commandExportsOther, "for %s, the API answers with %d, and the command: %v", p, byAPI.Status, byCommand)
+		complain(commandExportsOther, "for %s, the API answers %d; the command: %v", p, byAPI.Status, byCommand)
 	}
 	if !byAPI.OK() || err != nil {
 		return

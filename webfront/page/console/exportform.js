@@ -7,7 +7,7 @@ import { beyondDefaults, defaultsOf } from "./described.js";
 import { warningText } from "./deskparts.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
-import { markedMessages } from "./markedlists.js";
+import { isInListOfMarks, markedMessages } from "./markedlists.js";
 import { action, banner, bytes, count, facts, number } from "./parts.js";
 import { get, Problem } from "./request.js";
 import { showUnsearched } from "./unsearched.js";
@@ -141,13 +141,14 @@ export function exportForm({ fields, values, scope, described, signal }) {
 /** @param {Count} n @param {Values} asked @param {Element} download */
 function counted(n, asked, download) {
   const { hits = 0, listed = 0, withheld = 0, withheld_messages: single = 0, unsearched = [] } = n;
+  const notes = (n.notes?.split("\n") ?? []).filter((note) => !isInListOfMarks(note));
   const culled = Boolean(asked.filter) || single > 0;
   const contents = contentsOf({ ...asked, withholds_messages: single > 0 });
   return [
     el("p", { class: "figure" }, count(n.messages, "message") + (culled ? " produced" : "")),
     n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
     asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(withheld, "message")} of those rooms.`),
-    ...(n.notes?.split("\n") ?? []).map((note) => banner("warn", warningText(note))),
+    ...notes.map((note) => banner("warn", warningText(note))),
     n.messages === 0 && !withheld && !culled && !(asked.selected_only && n.notes)
       ? el("p", {}, "The export proves that no message matches this choice.")
       : facts([

@@ -21,6 +21,9 @@ function cause({ hold }) {
   return el("span", {}, "Marked in the hold ", name);
 }
 
+/** @param {string} note of a count @returns whether it says for a terminal what markedMessages shows with links */
+export const isInListOfMarks = (note) => /^these messages are withheld(?: too)?, because /u.test(note);
+
 /**
  * markedMessages lists the messages that holds mark to withhold, and those that repeat them.
  * @param {{marked?: Named[], quotations?: Named[]}} counted @param {string} [hold] that is exported

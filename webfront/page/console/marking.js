@@ -24,7 +24,7 @@ export class OpenMatter extends EventTarget {
   #stored = { terms: "", marks: [], exports: [] };
   #reads = 0;
   #lastReason = "";
-  /** @type {import("./markedlists.js").Named[]} the messages that an export withholds because they repeat a marked one */
+  /** @type {import("./markedlists.js").Named[]} the messages that repeat a withheld one */
   #quotations = [];
   /** What the quotations were counted for, and the way to stop that count. */
   #count = { choices: "", running: new AbortController() };
