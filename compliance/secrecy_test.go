@@ -189,6 +189,11 @@ func TestFeedOfMatchesHasFlaggedPosts(t *testing.T) {
 			noError(t, <-done)
 
 			dir, key := newLedger(t, h.World, 0).prove(t, "f", 1, 0, disk.Files("/a"))
+			statement, err := proof.ParseProof(dir[proof.FileProof].Data)
+			noError(t, err)
+			statement.Require(proof.FeatureSalts) // as a node does in format 0.8
+			dir[proof.FileProof].Data, err = statement.Encode()
+			noError(t, err)
 			if report := verified(t, dir, key); !report.Said.Compared {
 				t.Errorf("%v: the files were not compared", kinds)
 			}
