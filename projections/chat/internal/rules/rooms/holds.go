@@ -329,7 +329,7 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 		held.Name(name)
 	}
 	hasUnlogged := d.State.HoldTable.Trail(c.ID).First.MessageID != 0
-	if hasUnlogged && !c.ReadUnlogged {
+	if hasUnlogged && !c.ReadUnlogged || d.State.Forwards().HasUnresolvedInto(c.ID) {
 		for _, name := range holds.Names(keeps) {
 			held.Name(name)
 		}
