@@ -137,7 +137,7 @@ func (l *listing) prepareSearch(r *http.Request, d *desk.Desk, scope *event.Disc
 	}
 	files, err := core.SearchFiles(r, d, typed, scope)
 	l.own.InFiles, l.anybody.InFiles = files, files
-	if err != nil || l.own.Typed == nil {
+	if err != nil {
 		return err
 	}
 	l.own.Forwards, err = d.ForwardsWith(r.Context(), desk.Question{Query: typed, InFiles: files})

@@ -142,6 +142,34 @@ func TestForwards(t *testing.T) {
 	})
 }
 
+// A search can miss a forward because of its original's file, so the lists of unsearched files name that file.
+func TestUnsearchedFilesOfOriginals(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	share := func(name, content string) uint64 {
+		ann := s.browsers["ann"]
+		stored := ann.Must("POST /rooms/%s/files/%d?name=%s&size=%[2]d %[4]s", s.research, len(content), name, content)
+		file := pooltest.Decode[struct{ File *sharedFile }](t, stored).File
+		return pooltest.Decode[committed](t, ann.Must(`POST /rooms/%s/posts {"key":%q,"text":"see","files":[%s]}`,
+			s.research, name, toJSON(file))).ID
+	}
+	scan, advice := share("zqscan.doc", "\x00\x01\x02"), share("zqadvice.doc", "\x00\x01\x02\x03")
+	unread := share("zqguess.doc", "\x00\x01\x02\x03\x04")
+	s.post("bob", s.sales, "look "+linkTo(s.research, scan)+" "+linkTo(s.research, advice))
+	s.post("cat", s.sales, "heron "+linkTo(s.research, unread))
+
+	s.expect("the list", s.pool.MustRun("message", "unsearched", "--room", "Sales"), "zqscan", "zqadvice", "-zqguess")
+	s.expect("the list of another period", s.pool.MustRun("message", "unsearched", "--room", "Sales",
+		"--until", "2001-01-01"), "-zq")
+	s.expect("the warning", s.pool.MustRun("message", "find", "--filter", "heron", "--room", "Sales"), "of 2 files")
+
+	s.pool.MustRun("hold", "set", "Other", "--room", "Research", "--reason", "letter")
+	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(advice), "--as", "withhold",
+		"--reason", "advice")
+	s.expect("an export that only lists the forward", s.export("--room", "Sales", "--filter", "heron", "--around", "0"),
+		"zqscan.doc,3,", "-zqadvice", "-zqguess")
+}
+
 // export returns all bytes of an export that the verifier accepts.
 func (s *forwardScene) export(options ...string) string {
 	s.t.Helper()

@@ -34,9 +34,6 @@ func (p *Prover) cull(
 	if err != nil {
 		return chosen, err
 	}
-	if err := messages.originals.leaveOutWithheld(p.Log, &chosen); err != nil {
-		return chosen, err
-	}
 	warnOfMarks(p.Views.State(), q, &chosen)
 	if chosen.Plan == nil {
 		log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
@@ -76,9 +73,12 @@ func (p *Prover) plan(
 	if err = cmp.Or(err, forwards.err); err != nil {
 		return chosen, err
 	}
+	if err := messages.originals.leaveOutWithheld(p.Log, &chosen); err != nil {
+		return chosen, err
+	}
 	var unreadFiles string
 	if q.Filter != "" {
-		if err := q.Terms.Err(); err != nil {
+		if err := cmp.Or(forwards.addUnread(chosen.Plan), q.Terms.Err()); err != nil {
 			return chosen, err
 		}
 		unreadFiles = describeUnread(chosen.Plan.Unread)

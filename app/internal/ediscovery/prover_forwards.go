@@ -1,9 +1,11 @@
 package ediscovery
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/culling"
 	"parley/internal/export/culling/choose"
 	"parley/log/event"
 )
@@ -14,6 +16,7 @@ type forwardHits struct {
 	terms    adminapi.CaseTerms
 	withheld map[choose.Ref]bool
 
+	forwards []forwardInScope    // that isHit has seen
 	hasTerms map[choose.Ref]bool // by the first version of an original
 	err      error               // the first failure; hits may be missing then
 }
@@ -28,10 +31,13 @@ func newForwardHits(log *cullingLog, terms adminapi.CaseTerms, withhold []choose
 
 // isHit reports whether a message has the terms, or forwards a message that has them.
 func (f *forwardHits) isHit(e *event.Envelope) bool {
-	if f.terms.Finds(e) {
-		return true
+	originals := f.log.messages.originals[e.Offset]
+	if len(originals) > 0 {
+		m, _ := event.MessageOf(e)
+		ref := event.MessageRef{MessageID: m.ID, Offset: e.Offset}
+		f.forwards = append(f.forwards, forwardInScope{e.Room, event.Posting{MessageRef: ref, By: m.By, At: m.At}})
 	}
-	return slices.ContainsFunc(f.log.messages.originals[e.Offset], func(original event.Original) bool {
+	return f.terms.Finds(e) || slices.ContainsFunc(originals, func(original event.Original) bool {
 		isWithheld := func(v event.Posting) bool { return f.withheld[choose.Ref{Room: original.Room, ID: v.MessageID}] }
 		return !slices.ContainsFunc(original.Versions, isWithheld) && f.finds(&original)
 	})
@@ -47,4 +53,52 @@ func (f *forwardHits) finds(original *event.Original) bool {
 	}
 	f.hasTerms[key] = found
 	return found
+}
+
+// addUnread adds to a plan the unread files that only originals have, each with its first forward. The withheld
+// originals must be left out by now.
+func (f *forwardHits) addUnread(plan *culling.Plan) error {
+	unreadOf := unreadFilesOf(f.terms)
+	if unreadOf == nil {
+		return nil
+	}
+	isListed := map[culling.UnreadFile]bool{} // as unreadOf returns them
+	for _, file := range plan.Unread {
+		isListed[culling.UnreadFile{File: file.File, Name: file.Name, Size: file.Size, Reason: file.Reason}] = true
+	}
+	isRead := map[event.Offset]bool{}
+	for _, forward := range f.forwards {
+		if plan.Fate(forward.Offset) == culling.IsWithheld {
+			continue
+		}
+		for _, version := range versionsOf(f.log.messages.originals[forward.Offset]) {
+			if isRead[version.Offset] {
+				continue
+			}
+			isRead[version.Offset] = true
+			run, err := f.log.prover.Log.Read(version.Offset, 1)
+			if err != nil {
+				return err
+			}
+			original, _ := event.MessageOf(&run[0])
+			for _, file := range unreadOf(&original) {
+				if !isListed[file] {
+					isListed[file] = true
+					file.Offset, file.Room, file.MessageID = forward.Offset, forward.room, forward.MessageID
+					file.By, file.At = forward.By, forward.At
+					plan.Unread = append(plan.Unread, file)
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(plan.Unread, func(a, b culling.UnreadFile) int { return cmp.Compare(a.Offset, b.Offset) })
+	plan.UnreadFiles = len(plan.Unread)
+	return nil
+}
+
+func versionsOf(originals []event.Original) (versions []event.Posting) {
+	for i := range originals {
+		versions = append(versions, originals[i].Versions...)
+	}
+	return versions
 }

@@ -107,7 +107,8 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		what = "left out: all or part of the contents of "
 		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
 		if WantsAllTexts(r) { // only then does the record say that the answer has names
-			unsearched, err := desk.Unsearched(within, q.InFiles)
+			recorded := slices.DeleteFunc(within, func(file desk.FileWithin) bool { return file.Forwarded })
+			unsearched, err := desk.Unsearched(recorded, q.InFiles)
 			if err != nil {
 				return err
 			}
@@ -132,6 +133,9 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 // nameFirstFiles names as many files as fit into a warning, each with its message as ROOM/ID.
 func nameFirstFiles(files []adminapi.UnsearchedFile) string {
 	const most, mostBytes = 10, 80
+	if len(files) == 0 {
+		return ""
+	}
 	var names []string
 	for _, file := range files[:min(most, len(files))] {
 		place := plain.Truncate(cmp.Or(file.RoomName, string(file.Room)), mostBytes)

@@ -82,7 +82,7 @@ func (d *Desk) eachForward(ctx context.Context, a *asked, visit func(event.RoomI
 		return err
 	}
 	for _, link := range a.forwards {
-		if len(a.rooms) > 0 && !a.rooms[link.Room] || !a.people.Allows(link.Message.By, link.Message.At) {
+		if !d.coversForward(a, link) {
 			continue
 		}
 		m, err := d.storedAt(ctx, link.Room, link.Message.MessageRef)
@@ -94,6 +94,14 @@ func (d *Desk) eachForward(ctx context.Context, a *asked, visit func(event.RoomI
 		}
 	}
 	return nil
+}
+
+// coversForward reports whether a forward passes the filters of a question, without reading the forward.
+func (d *Desk) coversForward(a *asked, link *forwards.Link) bool {
+	var m history.Message
+	m.Offset, m.By, m.At = link.Message.Offset, link.Message.By, link.Message.At
+	m.Redated = d.placed(m.Offset, m.At)
+	return a.covers(link.Room, &m)
 }
 
 // OriginalsOf returns the messages that one version of a message forwards, for somebody who may read all rooms.

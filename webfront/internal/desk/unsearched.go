@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/filesearch"
 	"parley/internal/past/recipients"
 	"parley/log/event"
+	"parley/projections/chat/forwards"
 )
 
 // MaxFileMessages is how many messages a search reads to count their files.
@@ -25,10 +26,13 @@ type FileWithin struct {
 	by        event.Principal
 	at        string
 	offset    event.Offset
+
+	Forwarded bool // only the original of a forward has it, so its message can be outside the question
 }
 
 // FilesWithin returns the files within the rooms, people and period of a question, whatever its words, in the order of
-// the log. It reads about most messages, the newest ones. texts has the uploads that were never posted.
+// the log. It reads about most messages with files and as many forwards, the newest ones. texts has the uploads that
+// were never posted.
 func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText, most int,
 ) (within []FileWithin, complete bool, err error) {
 	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms, Hold: q.Hold}
@@ -36,12 +40,15 @@ func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.
 	if err != nil {
 		return nil, false, err
 	}
-	files := map[SharedFile]FileWithin{}
+	files, hasAllForwards, err := d.forwardedFiles(ctx, q, byOthers, most)
+	if err != nil {
+		return nil, false, err
+	}
 	add := func(hits []SearchHit) {
 		for i := range hits {
 			hit := &hits[i]
 			for _, file := range hit.Files {
-				files[file] = FileWithin{file, hit.Room, hit.RoomName, hit.ID, hit.By, hit.At, hit.Offset}
+				files[file] = FileWithin{file, hit.Room, hit.RoomName, hit.ID, hit.By, hit.At, hit.Offset, false}
 			}
 		}
 	}
@@ -61,7 +68,63 @@ func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.
 		}
 	}
 	inOrder := func(a, b FileWithin) int { return cmp.Or(cmp.Compare(a.offset, b.offset), cmp.Compare(a.Name, b.Name)) }
-	return slices.SortedFunc(maps.Values(files), inOrder), complete, nil
+	return slices.SortedFunc(maps.Values(files), inOrder), complete && hasAllForwards, nil
+}
+
+// forwardedFiles returns the files of the originals of the newest forwards within a question, up to most forwards. A
+// search finds a forward by these files.
+func (d *Desk) forwardedFiles(ctx context.Context, q Question, byOthers recipients.Received, most int,
+) (files map[SharedFile]FileWithin, complete bool, err error) {
+	own, err := d.prepare(ctx, q)
+	if err != nil {
+		return nil, false, err
+	}
+	anybody := *own
+	anybody.people = nil
+	var links []*forwards.Link
+	for link := range d.State.Forwards().Links() {
+		if d.coversForward(&anybody, link) &&
+			(own.people.Allows(link.Message.By, link.Message.At) || byOthers.Has(link.Room, link.Message.Offset)) {
+			links = append(links, link)
+		}
+	}
+	slices.SortFunc(links, func(a, b *forwards.Link) int { return cmp.Compare(b.Message.Offset, a.Message.Offset) })
+	links = slices.CompactFunc(links, func(a, b *forwards.Link) bool { return a.Message.Offset == b.Message.Offset })
+
+	files = map[SharedFile]FileWithin{}
+	isRead := map[event.Offset]bool{}
+	for _, link := range links[:min(most, len(links))] {
+		for _, original := range d.State.Forwards().OriginalsOf(link.Room, link.Message.MessageID) {
+			if first := original.Versions[0].Offset; !isRead[first] {
+				isRead[first] = true
+				if err := d.addFilesOf(ctx, &original, files); err != nil {
+					return nil, false, err
+				}
+			}
+		}
+	}
+	return files, len(links) <= most, nil
+}
+
+// addFilesOf adds those files of an original's versions that are new.
+func (d *Desk) addFilesOf(ctx context.Context, original *event.Original, files map[SharedFile]FileWithin) error {
+	room, _ := d.State.Room(original.Room)
+	for _, version := range original.Versions {
+		m, err := d.storedAt(ctx, original.Room, version.MessageRef)
+		if err != nil {
+			return err
+		}
+		if m == nil {
+			continue
+		}
+		v, author := versionOf(m, false), d.actor(m.By, m.At)
+		for _, file := range v.Files {
+			if _, isKnown := files[file]; !isKnown {
+				files[file] = FileWithin{file, room.ID, room.Info.Name, v.ID, author.By, v.At, v.Offset, true}
+			}
+		}
+	}
+	return nil
 }
 
 // maxFilePage is how many messages with files are in memory at once.

@@ -3,10 +3,12 @@ package officer
 import (
 	"math"
 	"net/http"
+	"slices"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
 	"parley/internal/front/filesearch"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
@@ -50,6 +52,9 @@ func (a *API) listUnsearched(w http.ResponseWriter, r *http.Request) error {
 	files, err := desk.Unsearched(within, outcomes)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(within, func(file desk.FileWithin) bool { return file.Forwarded }) {
+		scope = event.Disclosure{} // an original can be of any room, author and time
 	}
 	scope.Messages, scope.Details = false, true // the answer has names, and no texts
 	if err := a.RecordRead(r, scope); err != nil {
