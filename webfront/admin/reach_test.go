@@ -24,7 +24,8 @@ func TestReachOfAHoldThroughItsChanges(t *testing.T) {
 		{`{"with_rooms":true,"with_conversations":false}`, "false true"}, // as it was read
 		{`{"with_conversations":false}`, "refused"},
 		{`{"with_conversations":true}`, "true true"},
-		{`{"with_rooms":true,"with_conversations":false}`, "refused"},
+		{`{"with_rooms":true,"with_conversations":false}`, "false true"},
+		{`{"with_conversations":true}`, "true true"},
 		{`{"with_rooms":false}`, "true false"},
 		{`{"with_conversations":false}`, "false false"},
 		{`{"user_uri":["alice","bob"]}`, "false false"},

@@ -169,15 +169,14 @@ func (c *HoldChange) reachAfter(before *event.HoldInfo, namesPeople bool) (Reach
 	if !namesPeople || len(before.Authors) == 0 {
 		return ReachOf(namesPeople, c.WithConversations, c.WithRooms)
 	}
-	stored := Reach{WithConversations: before.WithConversations, WithRooms: before.WithRooms}
-	next := stored
+	if before.WithRooms && c.WithRooms == nil && c.WithConversations != nil && !*c.WithConversations {
+		return Reach{}, chat.Refuse(chat.CodeInvalid, "with_rooms includes the direct conversations; to cover only "+
+			"what the people wrote, give --with-rooms=false, or with_rooms=false in the API")
+	}
+	next := Reach{WithConversations: before.WithConversations, WithRooms: before.WithRooms}
 	Set(&next.WithConversations, c.WithConversations)
 	Set(&next.WithRooms, c.WithRooms)
-	if c.WithRooms != nil && next == stored { // a program may send back both values that it has read
-		return stored, nil
-	}
-	_, err := ReachOf(true, c.WithConversations, &next.WithRooms)
-	return next, err
+	return next, nil
 }
 
 // emptiedList names the list of a hold that a change empties while the other one limits the hold. Only then does an

@@ -33,9 +33,6 @@ func ReachOf(namesPeople bool, withConversations, withRooms *bool) (Reach, error
 	case reach.WithConversations && !namesPeople:
 		return Reach{}, chat.Refuse(chat.CodeInvalid,
 			"with_conversations needs the people or groups whose direct conversations are wanted")
-	case reach.WithRooms && withConversations != nil && !*withConversations:
-		return Reach{}, chat.Refuse(chat.CodeInvalid, "with_rooms includes the direct conversations; to cover only "+
-			"what the people wrote, give --with-rooms=false, or with_rooms=false in the API")
 	case withConversations == nil && withRooms == nil:
 		reach.WithRooms = namesPeople
 	}

@@ -16,7 +16,7 @@ func TestReachIn(t *testing.T) {
 		"with_conversations=false": {written, written},
 		"with_rooms=false&with_conversations=true": {direct, refused},
 		"with_rooms=true&with_conversations=true":  {"{true true}", refused},
-		"with_rooms=true&with_conversations=false": {refused, refused},
+		"with_rooms=true&with_conversations=false": {all, refused},
 	} {
 		for i, namesPeople := range []bool{true, false} {
 			values, _ := url.ParseQuery(query)

@@ -22,9 +22,6 @@ var (
 			"It is the default, unless with_conversations is given"}
 )
 
-// IsFromConsole reports whether a browser has sent a request.
-func IsFromConsole(r *http.Request) bool { return CallerOf(r).browser }
-
 // Resolver returns the resolver of people, groups and holds for a state.
 func (a *Server) Resolver(s *chat.State) custodians.Resolver {
 	return custodians.Resolver{State: s, Log: a.Log, Index: a.Index}

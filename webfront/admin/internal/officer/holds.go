@@ -129,9 +129,6 @@ func (a *API) warnOfImports(ctx context.Context, w http.ResponseWriter, s *chat.
 func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.HoldChange) error {
 	name := r.PathValue("hold")
 	o.Reason = strings.TrimSpace(c.Remark)
-	if core.IsFromConsole(r) && c.WithRooms != nil && *c.WithRooms {
-		c.WithConversations = nil // the console of release 0.7 sends false for the box that with_rooms implies
-	}
 	revision := func() event.Offset {
 		h, _ := a.Pool.State().Holds().Hold(name)
 		return h.Revision
