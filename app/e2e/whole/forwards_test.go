@@ -234,6 +234,34 @@ func TestOriginalsByEarlierRights(t *testing.T) {
 	s.expect("the readers of an original", s.pool.Admin().Must("GET /rooms/Research/readers?id=%d", first), "admin:")
 }
 
+// A file that nobody could search may be why a forward is no hit, unless its original is withheld.
+func TestUnsearchedAndWithheldOriginals(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	ann := s.browsers["ann"]
+	stored := ann.Must("POST /rooms/%s/files/1?name=scan.doc&size=3 %s", s.research, "\x00\x01\x02")
+	file := pooltest.Decode[struct{ File *sharedFile }](t, stored).File
+	original := pooltest.Decode[committed](t,
+		ann.Must(`POST /rooms/%s/posts {"key":"1","text":"falcon","files":[%s]}`, s.research, toJSON(file))).ID
+	s.post("bob", s.sales, "look "+linkTo(s.research, original))
+	s.post("bob", s.sales, "heron")
+	s.pool.AwaitProjections()
+
+	s.expect("the list", s.pool.MustRun("message", "unsearched", "--room", "Sales"), "scan.doc")
+	s.expect("the search", s.pool.MustRun("message", "find", "--filter", "heron", "--room", "Sales"), "1 file")
+	byTerms := []string{"--room", "Sales", "--filter", "heron", "--around", "0"}
+	s.expect("an export by terms", s.export(byTerms...), "scan.doc", "-falcon")
+	s.expect("Cat's export", s.export("--user", "cat", "--filter", "heron"), "-scan.doc")
+
+	withhold := []string{"--withhold-message", fmt.Sprint("Research/", original, "=advice")}
+	s.expect("a withheld original", s.export(append(withhold, "--room", "Sales")...), "look", "-falcon", "-scan.doc")
+	s.expect("the same by terms", s.export(append(withhold, byTerms...)...), "-scan.doc")
+	s.pool.MustRun("hold", "set", "Other", "--room", "Research", "--reason", "letter")
+	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(original), "--as", "withhold",
+		"--reason", "advice")
+	s.expect("the count", s.pool.Admin().Must("GET /case/count?room=Sales"), "marks them", `"hold":"Other"`)
+}
+
 // expectReviews checks the review of Bob's forward, without and with a barrier between the reviewer and Ann.
 func (s *forwardScene) expectReviews() {
 	admin := s.pool.Admin()

@@ -73,6 +73,10 @@ func (p *Prover) plan(
 	if err = cmp.Or(err, forwards.err); err != nil {
 		return chosen, err
 	}
+	isOriginal := messages.originals.refs()
+	chosen.Outside = slices.DeleteFunc(chosen.Outside, func(ref choose.Ref) bool {
+		return isOriginal[ref] && forwards.withheld[ref] // the export would have shown it
+	})
 	if err := messages.originals.leaveOutWithheld(p.Log, &chosen); err != nil {
 		return chosen, err
 	}

@@ -69,8 +69,8 @@ func (m *caseMessages) forwards(ctx context.Context, now *chat.State, last event
 	byOthers := m.ByOthers()
 	for link := range now.Forwards().Links() {
 		at := link.Message.Offset
-		mayBeTheirs := len(m.People) == 0 || link.Imported || slices.Contains(m.People, link.Message.By) ||
-			byOthers.Has(link.Room, at)
+		mayBeTheirs := len(m.People) == 0 || slices.Contains(m.People, link.Message.By) ||
+			byOthers.Has(link.Room, at) || link.Imported && !m.Asked().ByAuthor
 		isInRoom := m.isChosen(link.Room) && !slices.Contains(m.Withheld, link.Room)
 		if mayBeTheirs && isInRoom && at >= m.Asked().First && at <= last {
 			offsets = append(offsets, at)
@@ -203,6 +203,19 @@ func (o originals) add(forward event.Offset, original event.Original) {
 	if !slices.ContainsFunc(o[forward], isSame) {
 		o[forward] = append(o[forward], original)
 	}
+}
+
+// refs returns all versions of the originals.
+func (o originals) refs() map[choose.Ref]bool {
+	all := map[choose.Ref]bool{}
+	for _, list := range o {
+		for _, original := range list {
+			for _, version := range original.Versions {
+				all[choose.Ref{Room: original.Room, ID: version.MessageID}] = true
+			}
+		}
+	}
+	return all
 }
 
 // leaveOutWithheld drops the originals of which the export withholds a version, or would if it were in its scope.
