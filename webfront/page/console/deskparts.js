@@ -48,7 +48,7 @@ export const look = (path, query, signal) => some(path, { purpose: purpose(), ..
  * leftOut shows the server's warnings about whom a query leaves out.
  * @param {string[]} warnings
  */
-export const leftOut = (warnings) => warnings.map((text) => banner("warn", warningText(text)));
+export const leftOut = (warnings) => warnings.map((text) => banner("warn", sentence(text)));
 
 /** @type {import("./fields.js").Field} */
 export const withRooms = {
@@ -89,13 +89,6 @@ export const withMatches = {
     "This can reveal confidential watch lists. It also adds blocked texts, reviews, " +
     "and administrators’ reads, refusals, reasons, approvals and legal holds.",
 };
-
-/**
- * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
- * @param {string} text
- */
-export const warningText = (text) =>
-  sentence(text.replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”`));
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));

@@ -4,12 +4,11 @@ import { el, fill } from "../client/base/dom.js";
 import { contentsOf } from "./casecontents.js";
 import { endOf, startOf } from "./days.js";
 import { beyondDefaults, defaultsOf } from "./described.js";
-import { warningText } from "./deskparts.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
 import { isInListOfMarks, markedMessages } from "./markedlists.js";
 import { action, banner, bytes, count, facts, number } from "./parts.js";
-import { get, Problem } from "./request.js";
+import { get, Problem, sentence } from "./request.js";
 import { showUnsearched } from "./unsearched.js";
 
 /**
@@ -148,7 +147,7 @@ function counted(n, asked, download) {
     el("p", { class: "figure" }, count(n.messages, "message") + (culled ? " produced" : "")),
     n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
     asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(withheld, "message")} of those rooms.`),
-    ...notes.map((note) => banner("warn", warningText(note))),
+    ...notes.map((note) => banner("warn", sentence(note))),
     n.messages === 0 && !withheld && !culled && !(asked.selected_only && n.notes)
       ? el("p", {}, "The export proves that no message matches this choice.")
       : facts([

@@ -154,7 +154,7 @@ export async function hits(values, signal, matter) {
   };
   const question = { ...scope, filter, match_clause, oldest_first: order === "oldest" || "" };
   const { rows, total, warnings, headers } = await look("/messages/page", question, signal);
-  const hasUnsearched = Number(headers.get("Parley-Unsearched-Files")) > 0;
+  const hasUnsearched = (headers.get("Parley-Unsearched-Files") ?? "0") !== "0"; // "3+" is at least 3
   const notes = [...leftOut(warnings), hasUnsearched && el("div", { class: "choices" }, unsearchedButton(scope))];
   const status = el("p", { class: "grow", role: "status" });
   const onlyMessages = total === rows.length && !rows.some((h) => h.kind);
