@@ -76,7 +76,7 @@ func TestCase(t *testing.T) {
 	b.find(field("Rooms") + `[@aria-invalid="true"]`)
 	b.click(`//button[@aria-label="Remove Nowhere"]`)
 	b.click(count)
-	b.find(`//a[.="Download"][not(contains(@href, "with") or contains(@href, "selected_only"))]`)
+	b.find(`//a[.="Download"][contains(@href, "selected_only=true")][not(contains(@href, "=false"))]`)
 	b.click(field("Tell nothing of other people and rooms"))
 	b.click(field("With policy matches"))
 	b.click(count)

@@ -2,7 +2,7 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
-import { defaultsOf } from "./described.js";
+import { defaultsOf, spelledOut } from "./described.js";
 import { fileReadingCard } from "./filereading.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
@@ -240,7 +240,8 @@ function showPolicy({ main, signal }, policy) {
   };
   /** @type {(request: Request) => import("./form.js").Options["run"]} */
   const submitWith = (request) => async (values, changed) => {
-    const { notice, user, category, operators, exact_case, files } = changed;
+    const { notice, user, category } = changed;
+    const { operators, exact_case, files } = policy ? changed : spelledOut("PUT", "/content-policies/{policy}", values);
     const base = policy ? { revision: policy.revision } : { create: true };
     const options = { operators, exact_case, files, unreadable: values.files ? changed.unreadable : undefined };
     const body = { ...base, action: values.action, notice, user, category, ...options, ...(await termsOf(values)) };

@@ -96,12 +96,12 @@ export function defaultsOf(method, path) {
 }
 
 /**
- * beyondDefaults leaves out the values that say what the server assumes anyway. A switch without a default is off.
+ * spelledOut returns what a request says of the values of a form: all but the switches that are off by default too.
+ * During an upgrade it can reach a node with narrower defaults, which must then do what the form shows, or refuse.
  * @param {string} method @param {string} path @param {Record<string, any>} values
  * @returns {Record<string, any>}
  */
-export function beyondDefaults(method, path, values) {
+export function spelledOut(method, path, values) {
   const defaults = defaultsOf(method, path);
-  const differs = (/** @type {[string, any]} */ [name, value]) => value !== (defaults[name] ?? false);
-  return Object.fromEntries(Object.entries(values).filter(differs));
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== false || defaults[name]));
 }

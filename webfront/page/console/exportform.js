@@ -3,7 +3,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { contentsOf } from "./casecontents.js";
 import { endOf, startOf } from "./days.js";
-import { beyondDefaults, defaultsOf } from "./described.js";
+import { defaultsOf, spelledOut } from "./described.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
 import { isInListOfMarks, markedMessages } from "./markedlists.js";
@@ -112,7 +112,7 @@ export function exportForm({ fields, values, scope, described, signal }) {
       purpose: given.purpose,
       format: given.format,
     };
-    const { format, ...asked } = beyondDefaults("GET", "/case/zip", all);
+    const { format, ...asked } = spelledOut("GET", "/case/zip", all);
     forget();
     const mine = choice;
     const n = await get("/case/count", asked, signal);

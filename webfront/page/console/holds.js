@@ -3,7 +3,7 @@
 import { el } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
-import { beyondDefaults, defaultsOf } from "./described.js";
+import { defaultsOf, spelledOut } from "./described.js";
 import { leftOut, linkButton, look, reachOf, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
@@ -390,7 +390,7 @@ async function showForm({ main, query, signal }, old) {
       body[field] &&= moment(body[field]);
     }
     if (!old?.user_uri.length) {
-      Object.assign(body, beyondDefaults("PUT", "/holds/{hold}", reach));
+      Object.assign(body, spelledOut("PUT", "/holds/{hold}", reach));
     } else if (rooms !== undefined || direct !== undefined) {
       Object.assign(body, reach);
     }

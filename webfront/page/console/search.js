@@ -6,7 +6,7 @@ import { empty } from "../client/base/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { beyondDefaults, defaultsOf } from "./described.js";
+import { defaultsOf, spelledOut } from "./described.js";
 import { actor, answered, content, csvButton, face, further, leftOut, linkButton, look } from "./deskparts.js";
 import { marks, numbered, reachOf, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
@@ -145,7 +145,7 @@ function advice(words) {
 export async function hits(values, signal, matter) {
   const { order, filter = "", match_clause, user_uri, room, start_date, end_date } = values;
   const scope = {
-    ...beyondDefaults("GET", "/messages/page", reachOf(values, user_uri)),
+    ...spelledOut("GET", "/messages/page", reachOf(values, user_uri)),
     user_uri,
     room,
     start_date: startOf(start_date),

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { blame } from "../console/blame.js";
-import { beyondDefaults, defaultsOf, fieldsOf, learn } from "../console/described.js";
+import { defaultsOf, fieldsOf, learn, spelledOut } from "../console/described.js";
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
@@ -231,10 +231,10 @@ test("warnings are told apart although they have commas", () => {
   assert.deepEqual(warningsIn(new Headers()), []);
 });
 
-test("a request has only what differs from the defaults in the API's description", async () => {
+test("a request spells out the defaults in the API's description", async () => {
   const parameters = [{ name: "wide", schema: { "x-default": true } }, { name: "extra", schema: {} }, { $ref: "key" }];
   await learn({ paths: { "/x": { get: { parameters } } }, components: { schemas: {} } });
   assert.deepEqual(defaultsOf("GET", "/x"), { wide: true });
-  assert.deepEqual(beyondDefaults("GET", "/x", { wide: true, extra: false, user: "ann" }), { user: "ann" });
-  assert.deepEqual(beyondDefaults("GET", "/x", { wide: false, extra: true }), { wide: false, extra: true });
+  assert.deepEqual(spelledOut("GET", "/x", { wide: true, extra: false, by: "ann" }), { wide: true, by: "ann" });
+  assert.deepEqual(spelledOut("GET", "/x", { wide: false, extra: true }), { wide: false, extra: true });
 });
