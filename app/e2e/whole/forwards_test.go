@@ -190,7 +190,7 @@ func (s *forwardScene) expectOriginalsInExports(original uint64) {
 		s.expect("Sales as "+format, s.export("--room", "Sales", "--format", format), append(whole, "left out")...)
 	}
 	s.expect("Sales with all events", s.export("--room", "Sales", "--selected-only=false"), whole...)
-	s.expect("what Bob wrote", s.export("--user", "bob", "--with-rooms=false"), whole...)
+	s.expect("what Bob wrote", s.export("--user", "bob", "--with-rooms=false"), whole[:4]...) // he sought "heron"
 	s.expect("without files", s.export("--room", "Sales", "--option", "files=false"), "on friday", "not in this export")
 	leftOut := []string{"clients", "left out", "-downgraded", "-on friday", "-note.txt", "-Research", "-ann@"}
 	s.expect("Cat's export", s.export("--user", "cat"), leftOut...)
