@@ -121,7 +121,11 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 		if err != nil {
 			return nil, err
 		}
-		cut, run, err := NewCut(feed, d.first, d.last, state, from, FilterOf(&d.info))
+		filter := FilterOf(&d.info)
+		if filter != nil {
+			filter.isForProof = true
+		}
+		cut, run, err := NewCut(feed, d.first, d.last, state, from, filter)
 		if err != nil {
 			return nil, err
 		}

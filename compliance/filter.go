@@ -33,6 +33,8 @@ type Filter struct {
 
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
+	// isForProof keeps a flagged post whole of which a feed gets only the match: its body has the key of the terms.
+	isForProof bool
 
 	withheld       *withholding // nil: no room is
 	omission       *omission.Omission
@@ -120,8 +122,11 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f != nil && f.administration != nil && omission.HasOnlyQuery(&e) {
 		e.Event, e.Erased = event.WithoutBody(e.Event, e.Salted), false
 	}
-	if posted, ok := e.Event.(*event.Posted); ok && e.Concealed && f != nil && f.withoutMatches {
+	if posted, ok := e.Event.(*event.Posted); ok && e.Concealed && !f.takesMatches() {
 		e.Event = new(posted.WithoutOversight())
+	}
+	if !f.hasKind(event.KindPosted) && !f.isForProof {
+		e = event.AsMatch(e)
 	}
 	if f.beyond(&e) {
 		search := *e.Event.(*event.MessageSearched)
@@ -131,6 +136,19 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 		e.Event, e.Erased = &search, true
 	}
 	return e
+}
+
+func (f *Filter) hasKind(kind event.Kind) bool {
+	return f == nil || len(f.kinds) == 0 || f.kinds[kind.String()]
+}
+
+// takesMatches reports whether the output may show policy matches. A feed gets those of posts only if it gets the
+// other ones, which are in no room.
+func (f *Filter) takesMatches() bool {
+	if f != nil && f.isCase {
+		return !f.withoutMatches
+	}
+	return f.anywhere() && f.hasKind(event.KindContentMatched)
 }
 
 func (f *Filter) anybody() bool { return f == nil || len(f.people) == 0 }
@@ -161,10 +179,7 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 	if f.period != nil && !f.period.Has(e, f.isActor(e)) || f.roomRanges.Excludes(e) {
 		return false
 	}
-	kind := len(f.kinds) == 0 || f.kinds[e.Kind().String()]
-	if event.IsFlaggedPost(e.Event) && f.anywhere() { // like the matches that are events, which are in no room
-		kind = kind || f.kinds[event.KindContentMatched.String()]
-	}
+	kind := f.hasKind(e.Kind()) || event.IsFlaggedPost(e.Event) && f.takesMatches()
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted:
 		// Implied parts count like recorded ones.

@@ -171,39 +171,66 @@ func (w hashedWorld) Read(from event.Offset, limit int) ([]event.Envelope, error
 	return newLedger(w.t, w.World, 0).Read(from, limit)
 }
 
-func TestFeedOfMatchesHasFlaggedPosts(t *testing.T) {
-	for _, kinds := range [][]string{nil, {"content_matched"}} {
+// A feed gets the match of a post exactly if it gets other matches, and the post exactly if it gets other posts. Its
+// proof holds before and after the erasure of the post.
+func TestFeedsHaveOnlyTheSelectedPartsOfAFlaggedPost(t *testing.T) {
+	for _, c := range []struct {
+		kinds             []string
+		rooms             []event.RoomID
+		hasPost, hasMatch bool
+	}{
+		{hasPost: true, hasMatch: true},
+		{kinds: []string{"content_matched", "posted"}, hasPost: true, hasMatch: true},
+		{kinds: []string{"content_matched"}, hasMatch: true},
+		{kinds: []string{"posted"}, hasPost: true},
+		{rooms: []event.RoomID{firmLobby}, hasPost: true},
+	} {
 		synctest.Test(t, func(t *testing.T) {
-			h, disk := newWatchedFirm(t, "ann"), adaptertest.NewDisk()
-			config := compliance.FeedsConfig{Make: func(cut, now *event.FeedInfo) (compliance.Adapter, error) {
-				options := compliance.OptionsOf(new(jsonl.Kind.Effective(cut, now)))
-				adapter, err := jsonl.Kind.New(compliance.Env{Node: "n1", FS: disk}, options)
-				return adapter, errors.Join(err, options.Err())
-			}}
-			done := make(chan error, 1)
-			ctx, stop := context.WithCancel(t.Context())
-			go func() { done <- compliance.NewFeeds(config, h.Node("n1"), hashedWorld{h.World, t}, nil).Run(ctx) }()
-			setFeed(h.World, "f", func(i *event.FeedInfo) { i.Adapter, i.Kinds = jsonl.Name, kinds })
-			time.Sleep(time.Minute)
-			stop()
-			noError(t, <-done)
-
-			dir, key := newLedger(t, h.World, 0).prove(t, "f", 1, 0, disk.Files("/a"))
-			statement, err := proof.ParseProof(dir[proof.FileProof].Data)
-			noError(t, err)
-			statement.Require(proof.FeatureSalts) // as a node does in format 0.8
-			dir[proof.FileProof].Data, err = statement.Encode()
-			noError(t, err)
+			h := newWatchedFirm(t, "ann")
+			files := h.deliverJSONL(t, func(i *event.FeedInfo) { i.Kinds, i.Rooms = c.kinds, c.rooms })
+			l := newLedger(t, h.World, 0)
+			dir, key := l.prove(t, "f", 1, 0, files)
 			if report := verified(t, dir, key); !report.Said.Compared {
-				t.Errorf("%v: the files were not compared", kinds)
+				t.Errorf("%+v: the files were not compared", c)
 			}
-			const match = `"match":{"outcome":"flagged","written":"message","matches":[{"policy":"Heron"`
 			text := archiveText(dir, ".jsonl")
-			if !strings.Contains(text, match) ||
-				!strings.Contains(text, `"kind":"content_matched","by":"`+string(staff("ann"))) ||
-				strings.Contains(text, "good morning") != (kinds == nil) {
-				t.Errorf("%v: the archive has %s", kinds, text)
+			const matches = `"written":"message","matches":[{"policy":"Heron"`
+			if strings.Contains(text, matches) != c.hasMatch || strings.Contains(text, "any view on") != c.hasPost ||
+				strings.Contains(text, `"supervisions"`) != c.hasMatch ||
+				strings.Contains(text, `"kind":"posted"`) != c.hasPost {
+				t.Errorf("%+v: the archive has %s", c, text)
+			}
+			if bytes.Contains(dir[proof.FileTexts].Data, []byte(event.OutcomeFlagged)) != c.hasMatch {
+				t.Errorf("%+v: the proof has the wrong labels", c)
+			}
+
+			flagged := l.events[slices.IndexFunc(l.events, func(e event.Envelope) bool {
+				return event.IsFlaggedPost(e.Event)
+			})]
+			ref := event.MessageRef{MessageID: flagged.Event.(*event.Posted).MessageID, Offset: flagged.Offset}
+			h.Must(trusted(&chat.RemoveMessages{Room: firmLobby, Messages: []event.MessageRef{ref}}))
+			dir, key = newLedger(t, h.World, flagged.Offset).prove(t, "f", 1, 0, files)
+			if report := verified(t, dir, key); report.Said.Lost != 1 {
+				t.Errorf("%+v: %d texts are erased since the delivery", c, report.Said.Lost)
 			}
 		})
 	}
+}
+
+// deliverJSONL lets a new feed f deliver all events, and returns its files. It needs a bubble of synctest.
+func (h *history) deliverJSONL(t *testing.T, narrow func(*event.FeedInfo)) map[string]string {
+	disk := adaptertest.NewDisk()
+	config := compliance.FeedsConfig{Make: func(cut, now *event.FeedInfo) (compliance.Adapter, error) {
+		options := compliance.OptionsOf(new(jsonl.Kind.Effective(cut, now)))
+		adapter, err := jsonl.Kind.New(compliance.Env{Node: "n1", FS: disk}, options)
+		return adapter, errors.Join(err, options.Err())
+	}}
+	done := make(chan error, 1)
+	ctx, stop := context.WithCancel(t.Context())
+	go func() { done <- compliance.NewFeeds(config, h.Node("n1"), hashedWorld{h.World, t}, nil).Run(ctx) }()
+	setFeed(h.World, "f", narrow)
+	time.Sleep(time.Minute)
+	stop()
+	noError(t, <-done)
+	return disk.Files("/a")
 }

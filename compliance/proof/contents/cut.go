@@ -79,6 +79,7 @@ func (c *Cut) Wants(e *event.Head) bool {
 // Add adds the next event. lost says that its text was erased from the log after the archive got it.
 func (c *Cut) Add(e *event.Head, lost bool) {
 	if c.Wants(e) && !c.ByDays() {
+		e := c.shown(e)
 		if lost {
 			c.lost[e.Offset] = true
 		}
@@ -111,6 +112,14 @@ func (c *Cut) Add(e *event.Head, lost bool) {
 		}
 	}
 	c.scene.Follow(e)
+}
+
+// shown returns a selected event as the files have it: a feed without posts has only the match of a flagged one.
+func (c *Cut) shown(e *event.Head) *event.Head {
+	if event.IsFlaggedPost(e.Event) && !c.Selection.kind(event.KindPosted) {
+		return &event.Head{Envelope: event.AsMatch(e.Envelope)}
+	}
+	return e
 }
 
 // ByDays reports whether the files are for a DayCheck, and not for Compare.

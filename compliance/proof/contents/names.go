@@ -41,6 +41,9 @@ type Labels struct {
 func (l Labels) Has(e *event.Envelope) bool {
 	everyKind := EveryKind(l.Settings.Adapter, l.IsCase)
 	if e.Concealed {
+		if e.Kind() == event.KindPosted && !l.IsCase && !feedTakesMatches(l.Settings) {
+			return false
+		}
 		return !l.WithoutMatches && (everyKind || l.Select(e) || l.IsCase && e.Kind() == event.KindContentMatched)
 	}
 	switch e.Event.(type) {
@@ -50,6 +53,11 @@ func (l Labels) Has(e *event.Envelope) bool {
 		return true
 	}
 	return everyKind
+}
+
+func feedTakesMatches(settings *event.FeedInfo) bool {
+	selection := Selection{Rooms: settings.Rooms, Categories: settings.Categories, Kinds: settings.Kinds}
+	return selection.anywhere() && selection.kind(event.KindContentMatched)
 }
 
 // Select reports whether only its label can show that an event is selected: by the author of a match, or by the match
