@@ -85,7 +85,7 @@ func (v *verifier) checkCover(dir fs.FS, own coverFiles, result verdict.Result) 
 	if err != nil {
 		return v.missing(where, err)
 	}
-	statement, isSigned := openCoverSignature(file, v.chain[len(v.chain)-1])
+	statement, isSigned := openCoverSignature(lines(file), v.chain[len(v.chain)-1])
 	if !isSigned {
 		v.find(where, "is not as the pool signed it")
 		return nil

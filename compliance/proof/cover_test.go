@@ -120,3 +120,15 @@ func TestCoverOfAnotherProofIsRefused(t *testing.T) {
 		t.Error(found)
 	}
 }
+
+func TestCoverOutlastsOtherLineEnds(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals())
+	dir := b.prove(deals, event.Period{})
+	for _, name := range []string{proof.FileCoverSignature, proof.FileReport, "index.html", proof.FileCheckpoint} {
+		dir[name].Data = bytes.ReplaceAll(dir[name].Data, []byte("\n"), []byte("\r\n"))
+	}
+	if found := b.verify(dir).Findings; len(found) > 0 {
+		t.Error(found)
+	}
+}
