@@ -3,8 +3,11 @@ package compliance_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
+	"testing/fstest"
+	"testing/synctest"
 
 	"parley/compliance"
 	"parley/compliance/actiance"
@@ -78,4 +81,20 @@ func TestCoverOfAnExportIsSigned(t *testing.T) {
 	if found := findings(t, top, key, signature, nil); !strings.Contains(found, signature) {
 		t.Errorf("without the signature: %s", found)
 	}
+}
+
+// The file may be gone from the archive itself, so the finding must not blame the copy.
+func TestMissingFileOfAnArchiveIsNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newWatchedFirm(t, "ann")
+		files := h.deliverJSONL(t, nil)
+		dir, key := newLedger(t, h.World, 0).prove(t, "f", 1, 0, files)
+		maps.DeleteFunc(dir, func(name string, _ *fstest.MapFile) bool { return strings.HasSuffix(name, ".jsonl") })
+		report, err := proof.Verify(dir, nil, key)
+		noError(t, err)
+		found := fmt.Sprint(report.Findings)
+		if !strings.Contains(found, ".jsonl: is missing, although the feed") || strings.Contains(found, "export") {
+			t.Error(found)
+		}
+	})
 }

@@ -82,6 +82,15 @@ func (v *verifier) archive() error {
 	})
 }
 
+// absence returns the finding for a missing file with records, or a missing shared file. The proof of a feed has the
+// files as its archive stores them, so a new copy may lack the file too.
+func (v *verifier) absence() string {
+	if v.proof.Is(KindFeed) {
+		return "is missing, although the feed has delivered it"
+	}
+	return incomplete
+}
+
 // unknownSize is the size of a file if only its hash is known.
 const unknownSize = -1
 
@@ -92,8 +101,12 @@ func (v *verifier) file(name string, sum []byte, size int64) (err error) {
 		return nil
 	}
 	f, err := v.dir.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		v.find(name, "%s", v.absence())
+		return nil
+	}
 	if err != nil {
-		return v.missing(name, err)
+		return err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	h, r := sha256.New(), io.Reader(f)

@@ -35,7 +35,11 @@ func TestVerifierNamesWhatItLacks(t *testing.T) {
 		later := strings.NewReplacer(change[0], change[1], `"first"`, `"more": 1, "first"`).Replace(encodedExport(t))
 		r, err := Verify(fstest.MapFS{FileProof: {Data: []byte(later)}}, nil)
 		if err != nil || !r.TooOld || len(r.Findings) != 1 || !strings.Contains(r.Findings[0].What, want) {
-			t.Errorf("want %s, got %+v, %v", want, r, err)
+			t.Fatalf("want %s, got %+v, %v", want, r, err)
+		}
+		// Nobody has signed these words, so a forger can write them too.
+		if summary := r.Verdict().Summary; !strings.Contains(summary, "Do not rely on it") {
+			t.Error(summary)
 		}
 	}
 }

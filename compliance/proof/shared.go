@@ -187,7 +187,7 @@ func (v *verifier) sameContent(dir fs.FS, name string, f upload) error {
 	in, err := dir.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		s.Missing++
-		v.find(name, "%s. It is the file that %s", incomplete, f.by)
+		v.find(name, "%s. It is the file that %s", v.absence(), f.by)
 		return nil
 	}
 	if err != nil {

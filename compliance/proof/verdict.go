@@ -55,8 +55,8 @@ func (r *Report) rejection() verdict.Verdict {
 	v := verdict.Verdict{Key: r.signer}
 	switch {
 	case r.TooOld:
-		v.Reject("A newer version of parley wrote this proof. That is no sign of an alteration. " +
-			"Check it with a newer verifier.")
+		v.Reject("This proof says that a newer version of parley wrote it, so it could not be checked. " +
+			"Do not rely on it until a newer verifier has checked it.")
 	case len(r.Findings) == 1 && r.Findings[0].What == onlyPageDir:
 		v.Reject("This is only a subfolder of an export. Check the zip file, or the folder that contains this one.")
 	default:

@@ -14,7 +14,8 @@ import (
 	"parley/log/event"
 )
 
-// ErrTooOld says that a later version of parley has written what is checked. It is no sign of an alteration.
+// ErrTooOld says that what is checked claims to be from a later version of parley. Only such a version can tell
+// whether it is altered.
 var ErrTooOld = errors.New("this program is too old to check that; use a newer parley-verify")
 
 // What the names of formats, kinds and features look like, also in later versions.
