@@ -88,7 +88,7 @@ func TestMissingFileOfAnArchiveIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newWatchedFirm(t, "ann")
 		files := h.deliverJSONL(t, nil)
-		dir, key := newLedger(t, h.World, 0).prove(t, "f", 1, 0, files)
+		dir, key := newLedger(t, h.World, 0).proveSalted(t, files)
 		maps.DeleteFunc(dir, func(name string, _ *fstest.MapFile) bool { return strings.HasSuffix(name, ".jsonl") })
 		report, err := proof.Verify(dir, nil, key)
 		noError(t, err)

@@ -15,6 +15,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/mod/sumdb/note"
+
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/jsonl"
@@ -189,7 +191,7 @@ func TestFeedsHaveOnlyTheSelectedPartsOfAFlaggedPost(t *testing.T) {
 			h := newWatchedFirm(t, "ann")
 			files := h.deliverJSONL(t, func(i *event.FeedInfo) { i.Kinds, i.Rooms = c.kinds, c.rooms })
 			l := newLedger(t, h.World, 0)
-			dir, key := l.prove(t, "f", 1, 0, files)
+			dir, key := l.proveSalted(t, files)
 			if report := verified(t, dir, key); !report.Said.Compared {
 				t.Errorf("%+v: the files were not compared", c)
 			}
@@ -209,7 +211,7 @@ func TestFeedsHaveOnlyTheSelectedPartsOfAFlaggedPost(t *testing.T) {
 			})]
 			ref := event.MessageRef{MessageID: flagged.Event.(*event.Posted).MessageID, Offset: flagged.Offset}
 			h.Must(trusted(&chat.RemoveMessages{Room: firmLobby, Messages: []event.MessageRef{ref}}))
-			dir, key = newLedger(t, h.World, flagged.Offset).prove(t, "f", 1, 0, files)
+			dir, key = newLedger(t, h.World, flagged.Offset).proveSalted(t, files)
 			if report := verified(t, dir, key); report.Said.Lost != 1 {
 				t.Errorf("%+v: %d texts are erased since the delivery", c, report.Said.Lost)
 			}
@@ -233,4 +235,15 @@ func (h *history) deliverJSONL(t *testing.T, narrow func(*event.FeedInfo)) map[s
 	stop()
 	noError(t, <-done)
 	return disk.Files("/a")
+}
+
+// proveSalted proves the feed f as a node does in format 0.8.
+func (l *ledger) proveSalted(t *testing.T, files map[string]string) (fstest.MapFS, note.Verifier) {
+	dir, key := l.prove(t, "f", 1, 0, files)
+	statement, err := proof.ParseProof(dir[proof.FileProof].Data)
+	noError(t, err)
+	statement.Require(proof.FeatureSalts)
+	dir[proof.FileProof].Data, err = statement.Encode()
+	noError(t, err)
+	return dir, key
 }
