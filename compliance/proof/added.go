@@ -13,13 +13,15 @@ const AddedDir = "added"
 // AddedNote is the content of such a note.
 const AddedNote = "The archive had a file with this name when the proof was made, but the feed never delivered it.\n"
 
-// AddedName returns the name of the note for a file of an archive. It escapes what not all systems accept in a name.
+// AddedName returns the name of the note for a file of an archive. It escapes what not all systems accept or show in
+// a name.
 func AddedName(file string) string {
 	const longest = 240 // bytes of a name, which escaping must not take beyond the limit of file systems
 	base, isCopy := strings.CutPrefix(file, SharedDir+"/")
 	var name []byte
-	for _, c := range []byte(base) {
-		if c < ' ' || c > '~' || strings.IndexByte(`%\/:*?"<>|`, c) >= 0 {
+	for i, c := range []byte(base) {
+		hides := i == 0 && c == '.'
+		if hides || c < ' ' || c > '~' || strings.IndexByte(`%\/:*?"<>|`, c) >= 0 {
 			name = fmt.Appendf(name, "%%%02X", c)
 		} else {
 			name = append(name, c)

@@ -89,6 +89,7 @@ func (w *Watch) TakeStock(ctx context.Context, settings Settings, events Range, 
 	}
 	for i := range listings {
 		w.findForeignCopies(&listings[i], w.findForeign(&listings[i]))
+		stock.Foreign = append(stock.Foreign, findOutOfTheWay(ctx, &listings[i])...)
 	}
 	for _, f := range w.survey.Wrong {
 		stock.Foreign = append(stock.Foreign, f.Name)

@@ -111,6 +111,24 @@ func TestEveryReceiptIsExpectedUntilItIsRetired(t *testing.T) {
 }
 
 // A forged time hides no change, even in a large file, and if the node restarts after each turn.
+func TestStockHasTheFilesThatAreOutOfTheWay(t *testing.T) {
+	a := newArchive(t)
+	delivered := a.deliver("xml", "a message")
+	foreign := []string{".hidden", "files/.hidden", "more/deeper/" + delivered, "more/notes.txt", "notes.txt"}
+	for _, name := range append([]string{
+		markName, markName + ".n1.probe.tmp", "." + delivered + ".n2.tmp", ".nfs000000000123", ".DS_Store",
+		".snapshot/" + delivered, "lost+found/#12", "other/" + markName, "other/backup",
+	}, foreign...) {
+		a.must(os.MkdirAll(filepath.Dir(a.path(name)), 0o700), os.WriteFile(a.path(name), nil, 0o600))
+	}
+	projectionstest.Wait(t, a.runner, a.log.Head().Offset)
+	stock, err := New(a.list, "arc").TakeStock(t.Context(), a.Settings, Range{1, 1}, func() error { return nil })
+	a.must(err)
+	if slices.Sort(stock.Foreign); !slices.Equal(stock.Foreign, foreign) {
+		t.Errorf("got %q, want %q", stock.Foreign, foreign)
+	}
+}
+
 func TestReadingIsEvenAndSurvivesRestarts(t *testing.T) {
 	const size, turns = 2 * newestBytes, 8
 	a := newArchive(t)

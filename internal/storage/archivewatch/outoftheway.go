@@ -1,0 +1,54 @@
+package archivewatch
+
+// The regular check sees only the visible names in a directory and in its folder of copies. A proof says that nothing
+// was added, so it also looks at hidden files and into subdirectories.
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+
+	"parley/compliance/proof"
+)
+
+// markName is destination.MarkName. A subdirectory that has it is another archive, or has backups.
+const markName = ".parley-destination"
+
+// systemDirs are made by file systems and file servers, like all hidden directories.
+var systemDirs = []string{
+	"lost+found", "~snapshot", "#snapshot", "#recycle", "@eaDir", "@Recycle", "$RECYCLE.BIN",
+	"System Volume Information",
+}
+
+// passingFile matches the temporary files of nodes, and what file servers make of files that are removed while open.
+var passingFile = regexp.MustCompile(`^\.(.*\.tmp|(nfs|_*smb|fuse_hidden)\w+)$`)
+
+// findOutOfTheWay returns the foreign files that the listing of a directory lacks.
+func findOutOfTheWay(ctx context.Context, l *listing) (foreign []string) {
+	if l.err != nil {
+		return nil
+	}
+	dir := os.DirFS(l.dir)
+	_ = fs.WalkDir(dir, ".", func(name string, entry fs.DirEntry, err error) error { // the caller looks at ctx
+		isListed := path.Dir(name) == "." || path.Dir(name) == sharedDir
+		switch base := path.Base(name); {
+		case name == "." || errors.Is(err, fs.ErrNotExist):
+		case err != nil: // nobody can say what is in there
+			foreign = append(foreign, name)
+		case entry.IsDir():
+			_, noMark := fs.Stat(dir, path.Join(name, markName))
+			if base[0] == '.' || slices.Contains(systemDirs, base) || noMark == nil || path.Dir(name) == sharedDir {
+				return fs.SkipDir
+			}
+		case isListed && base[0] != '.', base == markName, passingFile.MatchString(base), proof.Litter(base):
+		default:
+			foreign = append(foreign, name)
+		}
+		return ctx.Err()
+	})
+	return foreign
+}
