@@ -20,7 +20,7 @@ import (
 func (a *app) mayHaveOlderNodes(ctx context.Context) (bool, error) {
 	var self adminapi.Self
 	err := a.Pool().Do(ctx, apiclient.Get(nil, "self"), &self)
-	return self.Format == "" || "v"+self.Format == event.Format07, err
+	return self.Format == "" || "v"+self.Format == event.PreviousFormat, err
 }
 
 // isNewForOlderNodes reads the object that a request sets, and reports whether it is new and a node of release 0.7 may
