@@ -45,6 +45,8 @@ type Attachment struct {
 	Upload *event.FileUploaded
 	// Evidence is the event that uploaded the file, or the one that removed it; 0 for a foreign file.
 	Evidence event.Offset
+	// RemovedLater is the event that removed an Attached file from the pool; 0: none has.
+	RemovedLater event.Offset
 
 	files SharedFiles
 }
@@ -100,6 +102,7 @@ func (c Cut) locate(ctx context.Context, a *Attachment, id event.FileID, message
 		return nil
 	}
 	a.State, a.Evidence, a.Upload = Attached, uploaded, run[0].Event.(*event.FileUploaded)
+	a.RemovedLater = removed
 	if c.traced || removed == 0 && !c.whole {
 		return nil
 	}

@@ -155,6 +155,10 @@ func details(w io.Writer, r *proof.Report) {
 		fmt.Fprintf(w, "refused by the mail server: %s: %s (event %d)\n",
 			plain.Line(x.Name), plain.Line(x.Reason), x.Receipt)
 	}
+	for _, x := range r.Unreplayed {
+		fmt.Fprintf(w, "not checked: the mails of the delivery of events %d to %d, with %d messages, "+
+			"which cannot be written again after an erasure\n", x.First, x.Last, x.Messages)
+	}
 	fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), posts)
 	for _, m := range r.Rooms {
 		name := ""
@@ -174,7 +178,7 @@ func details(w io.Writer, r *proof.Report) {
 	if r.Case != nil || said.LeftOut.Events > 0 {
 		fmt.Fprintf(w, "revealed about other events: %s\n", revealed(r))
 	}
-	if len(r.Removals) == 0 && said.Erased+said.ErasedOthers+said.LostOthers == 0 {
+	if len(r.Removals)+len(r.Unreplayed) == 0 && said.Erased+said.ErasedOthers+said.LostOthers == 0 {
 		fmt.Fprintln(w, "texts erased: these events record none")
 	}
 	for _, x := range r.Removals {

@@ -41,7 +41,7 @@ func (v *verifier) archive() error {
 		return err
 	}
 	next := r.First
-	for _, x := range v.files {
+	for i, x := range v.files {
 		if x.First != next {
 			v.find(FileEntries, "the receipts of feed %s have a gap: %d to %d follows %d", r.Feed, x.First, x.Last, next-1)
 		}
@@ -54,6 +54,9 @@ func (v *verifier) archive() error {
 			v.find(x.Name, "two receipts name it; the later one is event %d", v.places[x.Name])
 		}
 		want[x.Name] = true
+		if v.noteUnreplayed(&v.deliveries[i]) {
+			continue
+		}
 		if err := v.file(x.Name, x.SHA256, int64(min(x.Bytes, 1<<62))); err != nil {
 			return err
 		}

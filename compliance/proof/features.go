@@ -44,6 +44,7 @@ type Feature string
 const (
 	FeatureRecipients     Feature = "recipients"
 	FeatureSalts          Feature = "salts"
+	FeatureUnreplayed     Feature = "unreplayed_mails"
 	FeatureForwards       Feature = "forwards"
 	FeatureConcealed      Feature = "concealed_events"
 	featureTexts          Feature = "texts"
@@ -81,6 +82,7 @@ var features = []featureRule{
 	{name: FeatureRecipients, kinds: recordKinds, always: exportKinds, usedBy: (*Proof).namesRecipients,
 		files: []string{FileRecipients}},
 	{name: FeatureSalts, kinds: []Kind{KindFeed}},
+	{name: FeatureUnreplayed, kinds: []Kind{KindFeed}},
 	{name: featureIndex, kinds: []Kind{KindSelection}, always: []Kind{KindSelection}, files: []string{FileIndex}},
 	{name: featureLinkedFiles, kinds: exportKinds, always: exportKinds},
 	{name: featureLosses, kinds: signedKinds, always: signedKinds},

@@ -105,6 +105,7 @@ func (l *gapList) addUnchecked(r *Report) {
 			fmt.Sprintf("Deliveries whose contents could not be compared with the records: %d (%s).", said.Unread, why),
 			fmt.Sprintf("the contents of %d deliveries were not compared with the log: %s", said.Unread, why))
 	}
+	l.addUnreplayed(r)
 	const text = " that are in the archive, but were later erased on the server, so their wording cannot be checked"
 	const line = " were erased from the log after the delivery, so nothing is left to compare those in the files with"
 	l.limitCount(verdict.Erased, said.Lost, "Messages"+text, "the texts of %d messages"+line)

@@ -86,7 +86,9 @@ func (c *comparison) address(e *event.Head) error {
 	for i, id := range linked {
 		switch state := files[i].State; {
 		case state == contents.FileAttached:
-			count.Attached++
+			if c.unreplayed[c.files.First] == nil {
+				count.Attached++
+			}
 			c.shared.attached[id] = true
 		case state == contents.FileRemoved:
 			count.Removed++

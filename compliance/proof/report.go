@@ -31,6 +31,9 @@ type Report struct {
 	Refused     []Refused  // what the target never took, although the feed delivered it
 	Retired     Retirement // the last one of the feed that the proof shows; zero: none
 
+	// Unreplayed has the deliveries whose mails the proof lacks, in order. Files and Said.Lost do not count them.
+	Unreplayed []Unreplayed
+
 	// Times of the events next to the range, to show that a period is covered: 0: there is none, or it is not known.
 	Before, After event.Time
 	// SureUntil, unless 0, says that the clock was or may be ahead. Events from this time on can follow the proof.

@@ -414,6 +414,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	} else if c.files.Case && c.files.Contents() {
 		c.shared.other(e)
 	}
+	c.followUnreplayed(e, d, wanted, lost)
 	if c.vouched != nil {
 		c.removed(e)
 	} else {
@@ -532,6 +533,9 @@ func (c *comparison) erased(e *event.Head, d *delivery) (lost bool, err error) {
 	case c.proof.Case != nil && len(c.removals.of(e, d.since)) > 0:
 		said.Unheld++
 	case c.removedBefore(e, event.Offset(c.proof.Size)+1):
+		if c.unreplayed[d.First] != nil {
+			return true, nil
+		}
 		if message {
 			said.Lost++
 		} else {
@@ -613,6 +617,10 @@ func (v *verifier) namesOf(d *delivery) (names []string, ok bool, err error) {
 func (v *verifier) compare(cut *contents.Cut, d *delivery) error {
 	v.report.Said.Adapter = cut.Settings.Adapter
 	if cut.ByDays() {
+		return nil
+	}
+	if u := v.unreplayed[d.First]; u != nil {
+		v.endUnreplayed(u, d)
 		return nil
 	}
 	names, ok, err := v.namesOf(d)

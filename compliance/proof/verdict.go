@@ -110,7 +110,7 @@ func (r *Report) verdictWith(gaps gapList) verdict.Verdict {
 		v.Conclude(genuine+records+" show that no sampled or flagged message still awaits its review.", "")
 	case r.Case != nil:
 		v.Conclude("This export is genuine: nothing was added or changed since the server recorded it.", whole)
-	case r.Said.Adapter == "smtp":
+	case r.Said.Adapter == mailAdapter:
 		v.Conclude("These mails are genuine: nothing was added or changed since the server sent them. "+
 			"The check cannot show what the mail archive has stored.",
 			whole+" The proof ends on "+verdict.Moment(r.To)+".")

@@ -45,7 +45,8 @@ func Verify(dir fs.FS, since []byte, keys ...note.Verifier) (*Report, error) {
 }
 
 func newVerifier(dir fs.FS) *verifier {
-	return &verifier{dir: dir, report: new(Report), rooms: make(map[event.RoomID]*Room), removals: newRemovals(), withdrawn: withdrawn{}}
+	return &verifier{dir: dir, report: new(Report), rooms: make(map[event.RoomID]*Room), removals: newRemovals(),
+		withdrawn: withdrawn{}, unreplayed: map[event.Offset]*Unreplayed{}}
 }
 
 type verifier struct {
@@ -81,6 +82,8 @@ type verifier struct {
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
 	end    event.Offset            // of the receipt for the last file
+
+	unreplayed map[event.Offset]*Unreplayed // the deliveries that the proof lacks, by their first events
 
 	forwards *forwarded.Index // nil: the export has none
 

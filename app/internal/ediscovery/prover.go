@@ -244,9 +244,12 @@ func (p *Prover) setFeedFeatures(ctx context.Context, of *proof.Proof) error {
 	if named {
 		of.Require(proof.FeatureRecipients)
 	}
-	if p.Views.State().Uses(event.Format08) {
+	if state := p.Views.State(); state.Uses(event.Format08) {
 		of.Require(proof.FeatureConcealed)
 		of.Require(proof.FeatureSalts)
+		if feed, _ := state.Feed(of.Feed); feed.Info.Adapter == "smtp" {
+			of.Require(proof.FeatureUnreplayed)
+		}
 	} else {
 		of.UseFormatOf07()
 	}

@@ -158,6 +158,15 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 			return out, err
 		}
 	}
+	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Size: p.Size,
+		Retired: answer.Retired}
+	// Replayed mails precede the texts. Otherwise a proof could have a text, and lack its mail for an erasure meanwhile.
+	isReplayed := p.Has(proof.FeatureUnreplayed) && f.Files == "" && !f.Link
+	if isReplayed {
+		if err := out.fetch(ctx, c, "stored", false); err != nil {
+			return Written{}, err
+		}
+	}
 	shared, err := texts(ctx, c, p, f.Out)
 	if err != nil {
 		return out, err
@@ -166,10 +175,11 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	if err != nil {
 		return out, err
 	}
-	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Size: p.Size,
-		Shared: len(shared), Unsalted: listing.Unsalted, Retired: answer.Retired}
-	if err := out.addFiles(ctx, c, &f, &answer, &listing, shared); err != nil {
-		return Written{}, err
+	out.Shared, out.Unsalted = len(shared), listing.Unsalted
+	if !isReplayed {
+		if err := out.addFiles(ctx, c, &f, &answer, &listing, shared); err != nil {
+			return Written{}, err
+		}
 	}
 	for _, name := range shared {
 		if !exists(filepath.Join(f.Out, proof.SharedDir, name)) {

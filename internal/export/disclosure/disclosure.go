@@ -83,7 +83,7 @@ type teller struct {
 	described map[event.Offset]bool // events whose bodies have descriptions in the files
 
 	recipients   *recipientWriter
-	fileRemovals []event.Offset // of files that are not attached for that reason
+	fileRemovals []event.Offset // of files that are not attached for that reason, or that mails had
 	losses       []verdict.Loss // that touch the proof
 }
 
@@ -235,7 +235,9 @@ func (t *teller) context(ctx context.Context, w io.Writer, r Range, need *compli
 	named := slices.Sorted(maps.Keys(t.named))
 	outside := slices.AppendSeq(slices.Concat(need.Context, named, t.fileRemovals, ofLosses), maps.Values(erasures))
 	slices.Sort(outside)
-	outside = slices.DeleteFunc(slices.Compact(outside), func(o event.Offset) bool { return o == 0 || o >= r.First && o <= r.End })
+	outside = slices.DeleteFunc(slices.Compact(outside), func(o event.Offset) bool {
+		return o == 0 || o >= r.First && o <= r.End
+	})
 	if t.seal != nil {
 		if named, err = t.seal(outside, named); err != nil {
 			return err
@@ -304,6 +306,7 @@ func (f *Feed) Write(ctx context.Context, log Log) error {
 			need.Context = slices.Insert(need.Context, i, o)
 		}
 	}
+	t.fileRemovals = slices.DeleteFunc(t.fileRemovals, func(o event.Offset) bool { return o > event.Offset(f.Size) })
 	if err := t.findFeedLosses(ctx, f.Range); err != nil {
 		return err
 	}

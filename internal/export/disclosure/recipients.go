@@ -138,6 +138,9 @@ func (t *teller) address(ctx context.Context, settings *event.FeedInfo, cut comp
 		switch f.State {
 		case compliance.Attached:
 			t.named[f.Evidence] = true
+			if settings.Adapter == "smtp" { // the removal explains why the proof lacks these mails
+				t.fileRemovals = append(t.fileRemovals, f.RemovedLater)
+			}
 		case compliance.AttachmentRemoved:
 			t.fileRemovals = append(t.fileRemovals, f.Evidence)
 		}

@@ -5,7 +5,9 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,6 +16,7 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/compliance/adaptertest"
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/handover"
 	"parley/internal/export/verdict"
@@ -130,12 +133,55 @@ func TestTamperedArchiveIsNotProven(t *testing.T) {
 
 var saltInFile = regexp.MustCompile(`(?:"salt":"|salt |X-Parley-Salt: )([0-9a-f]{32,})`)
 
+// keepingProgram returns the configuration of the external program "keep", which stores its lines in a directory.
+func keepingProgram(t *testing.T, dir string) []map[string]any {
+	const script = `read -r cut
+field() { printf '%s' "$2" | sed "s/.*\"$1\":\"\{0,1\}\([^\",}]*\).*/\1/"; }
+name=$(field name "$cut")
+cat >"$1/input"
+sed '$d' "$1/input" >"$1/$name"
+end=$(tail -n 1 "$1/input")
+printf '{"receipt":{"first":%s,"last":%s,"events":%s,"name":"%s","bytes":%s,"sha256":"%s"}}\n' \
+	"$(field first "$cut")" "$(field last "$cut")" "$(field events "$end")" \
+	"$name" "$(field bytes "$end")" "$(field sha256 "$end")"
+`
+	file := filepath.Join(t.TempDir(), "keep.sh")
+	must(t, os.WriteFile(file, []byte(script), 0o600))
+	return []map[string]any{{"name": "keep", "command": []string{"/bin/sh", file, dir}}}
+}
+
+// syslogReceiver starts a receiver that discards all records, and returns its address.
+func syslogReceiver(t *testing.T) string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	t.Cleanup(func() { must(t, listener.Close()) })
+	go func() {
+		for {
+			c, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			_, _ = io.Copy(io.Discard, c) // the feed repeats a batch after an error
+			_ = c.Close()
+		}
+	}()
+	return listener.Addr().String()
+}
+
 // Each format keeps a salt, which the pool loses with the text. The archive is still proven, and a replay skips only
 // that delivery.
 func TestArchivesAfterAnErasure(t *testing.T) {
 	t.Parallel()
 	adapters := []string{"jsonl", "csv", "lyncxml", "actiance", "eml"}
-	s := newArchivist(t, 1, pooltest.Config{"feeds": nil}, adapters...)
+	kept := t.TempDir()
+	s := newArchivist(t, 1, pooltest.Config{"feeds": nil, "programs": keepingProgram(t, kept)}, adapters...)
+	template := filepath.Join(s.share, "template")
+	const onlyTexts = "{{range .Conversation}}{{range .Messages}}{{.Content}}{{end}}{{end}}"
+	must(t, os.WriteFile(template, []byte(onlyTexts), 0o600))
+	s.run("feed set pages --adapter lyncxml --every 0s --template", template, "--option", "dir="+s.archiveDir())
+	s.run("feed set program --adapter external --every 0s --option program=keep")
+	s.run("feed set siem --adapter syslog --every 0s --option address=" + syslogReceiver(t))
+	adapters = append(adapters, "pages")
 	erased := s.post()
 	s.deliver()
 	s.deliver()
@@ -146,24 +192,42 @@ func TestArchivesAfterAnErasure(t *testing.T) {
 	s.deliver()
 	s.pool.AwaitErasure()
 
+	receipts := 0 // for the erased message
 	for _, e := range s.pool.StoredEvents(s.pool.Nodes[0]) {
 		if uint64(e.Offset) == uint64(erased.Offset) && (!e.Erased || e.BodySalt != event.BodySalt{}) {
 			t.Errorf("the erased message keeps its salt: %+v", e)
 		}
 		r, ok := e.Event.(*event.FeedReceipt)
+		if ok && r.Feed == "siem" && (r.Bytes != 0 || len(r.SHA256) != 0 || r.ListedBytes != 0) {
+			t.Errorf("the receipt %+v confirms a guess of a client's address", r)
+		}
 		if !ok || uint64(r.First) > uint64(erased.Offset) || uint64(r.Last) < uint64(erased.Offset) {
 			continue
 		}
-		named, err := os.ReadFile(filepath.Join(s.archiveDir(), r.Name))
+		receipts++
+		dir := s.archiveDir()
+		switch r.Feed {
+		case "siem":
+			continue
+		case "program":
+			dir = kept
+		}
+		named, err := os.ReadFile(filepath.Join(dir, r.Name))
 		must(t, err)
 		salted := named
-		if r.Feed == "eml" {
-			salted, err = os.ReadFile(filepath.Join(s.archiveDir(), strings.Fields(string(named))[1]))
+		switch r.Feed {
+		case "eml":
+			salted, err = os.ReadFile(filepath.Join(dir, strings.Fields(string(named))[1]))
 			must(t, err)
+		case "jsonl", "program": // the salt of another line would outlive the text
+			salted = regexp.MustCompile(`.*"message 0".*`).Find(named)
 		}
 		if sum := sha256.Sum256(named); !r.Salted || !bytes.Equal(sum[:], r.SHA256) || !saltInFile.Match(salted) {
 			t.Errorf("the receipt %+v is not for a file with a salt:\n%s", r, salted)
 		}
+	}
+	if feeds := len(s.feeds()); receipts != feeds {
+		t.Errorf("%d of %d feeds have a receipt for the erased message", receipts, feeds)
 	}
 	for _, feed := range adapters {
 		s.wantVerdict(feed, "")
@@ -189,6 +253,37 @@ func TestArchivesAfterAnErasure(t *testing.T) {
 	}
 	if replays() != before {
 		t.Error("a replay that has written nothing is recorded")
+	}
+}
+
+// No node can read a mail archive, or write a mail again without its text.
+func TestMailFeedAfterAnErasure(t *testing.T) {
+	t.Parallel()
+	relay := map[string]any{"name": "relay", "address": adaptertest.NewMailbox(t).Addr, "no_tls": true}
+	s := newArchivist(t, 1, pooltest.Config{"feeds": nil, "mail_servers": []any{relay}})
+	s.feed = "mail"
+	s.run("feed set mail --adapter smtp --every 0s --option server=relay --option to=archive@contoso.test")
+	s.deliver()
+	erased := s.post()
+	s.shareFile()
+	s.deliver()
+	s.deliver()
+	s.pool.Admin().Must(`POST %s/messages/remove {"id":%d,"remove":true}`, s.lobby(), erased.ID)
+	s.deliver()
+	s.pool.AwaitErasure()
+
+	const gap = "mails left out because of erasures"
+	files, said := s.byCommand(verdict.Archive)
+	if said = strings.Join(strings.Fields(said), " "); !strings.Contains(said, "Proven in part") ||
+		!strings.Contains(said, gap) {
+		t.Errorf("by command: %s", said)
+	}
+	if mails, err := fs.Glob(files, "*.eml"); err != nil || len(mails) < 2 {
+		t.Errorf("the mails of the other deliveries: %q, %v", mails, err)
+	}
+	_, status := s.byConsole(verdict.Archive)
+	if v := status.Verdict; v == nil || v.Result != verdict.ProvenInPart || !strings.Contains(v.Summary, gap) {
+		t.Errorf("in the console: %+v, %+v", status, v)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/compliance"
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/storage/archivewatch"
@@ -88,7 +89,8 @@ func (c *storedCheck) bucketFault(f locked.Fault) error {
 	return c.tell(adminapi.BucketLine{Fault: (*adminapi.BucketFault)(&f)})
 }
 
-// replayMails gives the reader the mails that a feed has sent, because no node can read a mail archive.
+// replayMails gives the reader the mails that a feed has sent, because no node can read a mail archive. It leaves out
+// the deliveries that have lost a text or an attachment, and the verdict names them.
 func (c *storedCheck) replayMails(ctx context.Context) error {
 	err := c.Replay(ctx, c.feed.Name, c.read.First, c.read.Last, func(cut adminapi.ReplayedCut) error {
 		for name, content := range cut.All() {
@@ -98,12 +100,13 @@ func (c *storedCheck) replayMails(ctx context.Context) error {
 		}
 		return nil
 	})
-	if errors.Is(err, chat.ErrConflict) {
-		return chat.Refuse(chat.CodeConflict, "parley cannot read a mail archive, so it writes the mails of a proof "+
-			"again. Choose a period without the %v", err)
-	}
-	if err != nil {
+	skipped, hasSkipped := errors.AsType[*compliance.Skipped](err)
+	switch {
+	case !hasSkipped && err != nil:
 		return err
+	case hasSkipped && !c.Pool.State().Uses(event.Format08): // the format of release 0.7 has no such gap
+		return chat.Refuse(chat.CodeConflict, "parley cannot read a mail archive, so it writes the mails of a proof "+
+			"again. Run `parley pool upgrade finish` first, or choose a period without the %v", skipped)
 	}
 	return c.tell(adminapi.BucketLine{Note: "the mail archive was not checked, because parley cannot read it. The " +
 		"proof has the mails that were sent, written again from the audit log. Compare the archive's by Message-ID"})
