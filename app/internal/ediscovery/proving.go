@@ -160,7 +160,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	}
 	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Size: p.Size,
 		Retired: answer.Retired}
-	// Replayed mails precede the texts. Otherwise a proof could have a text, and lack its mail for an erasure meanwhile.
+	// Replayed mails come first, or an erasure meanwhile could leave the proof with a text but without its mail.
 	isReplayed := p.Has(proof.FeatureUnreplayed) && f.Files == "" && !f.Link
 	if isReplayed {
 		if err := out.fetch(ctx, c, "stored", false); err != nil {
