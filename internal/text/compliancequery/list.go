@@ -48,6 +48,7 @@ var (
 
 	// The following patterns are for a words.Outline.
 	separator       = regexp.MustCompile(`\s*(?:[,;，；、\t]\s*(?:or\s+)?|\s[oO]r\s+)`)
+	inName          = regexp.MustCompile(`^[^,]*,\s*\p{Lu}[^,]*$`) // Smith, John
 	inNumber        = regexp.MustCompile(`\d(?:,\d{1,3})+\b`)
 	outerOr         = regexp.MustCompile(`^(?:OR|or)\s+|\s+(?:OR|or)$`)
 	innerOr         = regexp.MustCompile(`\sOR\s`)
@@ -59,7 +60,7 @@ var (
 )
 
 // ReadList reads the words of a compliance search, or the terms of an export or a legal hold. Each line is a term,
-// unless it is a part of a query that is wrapped at an operator or a bracket. So is each item of a single line such as
+// unless it is a part of a query that is wrapped at an operator or a bracket. So is each item of a line such as
 // "heron, osprey". Its error names the line. The mistakes in a single line are left to IntentOf.
 func ReadList(text string) (List, error) {
 	if len(text) > MaxListBytes {
@@ -116,14 +117,35 @@ func readSingleLine(only line) (List, error) {
 	}
 	entries := make([]line, len(items))
 	for i, item := range items {
-		outline, isClosed := words.Outline(item)
-		if !isClosed || strings.ContainsAny(outline, "()") || strings.ContainsFunc(outline, unicode.IsSpace) {
+		if isSeveralWords(item) {
 			whole.Doubt = errSeveral
 			return whole, nil
 		}
 		entries[i] = line{only.number, item}
 	}
 	return listOf(entries)
+}
+
+// isSeveralWords reports whether a text is more than a word or a phrase in quotes.
+func isSeveralWords(text string) bool {
+	outline, isClosed := words.Outline(text)
+	return !isClosed || strings.ContainsAny(outline, "()") || strings.ContainsFunc(outline, unicode.IsSpace)
+}
+
+// termsOf returns the terms in one of several lines. It keeps a name such as "Acme, Inc." whole, because a part of it
+// would find unrelated messages.
+func termsOf(text string) []string {
+	items := itemsOf(text)
+	isName := len(items) == 2 && inName.MatchString(text)
+	if len(items) < 2 || isName || slices.ContainsFunc(items, isSeveralWords) {
+		return alternativesOf(text)
+	}
+	return items
+}
+
+// isNameOrSentence reports whether a text has no operator, and no other separators than commas.
+func isNameOrSentence(text string) bool {
+	return words.FirstOperator(text) == "" && len(itemsOf(strings.NewReplacer(",", " ", "，", " ").Replace(text))) == 1
 }
 
 // itemsOf returns the parts of a line between its separators, without those that have no word.
@@ -257,7 +279,7 @@ func listOf(entries []line) (List, error) {
 	known := map[string]bool{}
 	for _, entry := range entries {
 		bare := strings.TrimRight(outerOr.ReplaceAllString(entry.text, ""), ",;")
-		for _, text := range alternativesOf(bare) {
+		for _, text := range termsOf(bare) {
 			term := line{entry.number, strings.ReplaceAll(text, "\t", " ")}
 			if known[term.text] {
 				continue
@@ -297,7 +319,7 @@ func checkTerm(text string) error {
 		return errLongTerm
 	case strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || r < ' ' && r != '\t' }):
 		return errors.New("the term has a damaged character; save the list as UTF-8")
-	case len(itemsOf(text)) > 1:
+	case len(itemsOf(text)) > 1 && !isNameOrSentence(text):
 		return errSeveral
 	}
 	intent, err := IntentOf(text)

@@ -32,6 +32,8 @@ func TestPastedLists(t *testing.T) {
 		"(a OR b) AND c|d":           {"(a OR\nb) AND c\nd", "(a\nOR b)\nAND c\nd", "(a\nOR\nb) AND\nc\nd"},
 		"( a OR b ) NOT c":           {"(\n  a OR\n  b\n)\nNOT c"},
 		"J. Smith|2.6 release":       {"J. Smith\n2.6 release"},
+		"Acme, Inc.|Smith, John":     {"Acme, Inc.\nSmith, John", "- Acme, Inc.,\n- Smith, John"},
+		"Ash|Elm|Oak|yew|fir":        {"Ash, Elm, Oak\nyew, fir", "Ash; Elm\nOak or yew\nfir"},
 		"1. Quartal":                 {"1. Quartal\n"},
 		"heron,":                     {"heron,"},
 		"a OR b":                     {"a OR b"},
@@ -62,7 +64,8 @@ func TestALineThatMayBeAListIsInDoubt(t *testing.T) {
 
 func TestRefusedListsNameTheLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"heron\n\nSmith, John":           `line 3, "Smith, John": a comma`,
+		"heron\n\nbig egret; osprey":     `line 3, "big egret; osprey": a comma`,
+		"heron\n(a, b) AND c":            "line 2",
 		"\"heron\nosprey\"":              "line 1",
 		"a\n(heron\nosprey)":             "line 2",
 		"a\n(heron OR osprey":            "line 2",
@@ -99,6 +102,21 @@ func compileList(t testing.TB, terms []string, names *Names) *Query {
 		t.Fatal(err)
 	}
 	return q
+}
+
+func TestALineWithACommaFindsItsWords(t *testing.T) {
+	terms := []string{"Acme, Inc.", "Smith, John", "Dewey, Howe & Co., L.L.P.", "sell now, ask later", "ROE, JANE"}
+	for _, others := range []int{0, 40} { // a long list has a sieve
+		q := compileList(t, append(numbered("term%d", others), terms...), nil)
+		for _, text := range append([]string{"acme inc", "John Smith"}, terms...) {
+			if !q.Finds("about " + text + " today") {
+				t.Errorf("%q is not found", text)
+			}
+		}
+		if q.Finds("since John left") {
+			t.Error("a part of a name is enough")
+		}
+	}
 }
 
 func TestALongListFindsWhatAnyOfItsTermsFinds(t *testing.T) {
