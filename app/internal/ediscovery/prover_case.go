@@ -20,6 +20,7 @@ import (
 	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
+	projected "parley/projections/files"
 )
 
 // Case implements adminapi.Prover.
@@ -221,7 +222,24 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	n.Hits, n.Unsearched = chosen.Hits, unsearchedOf(now, chosen.Plan)
 	n.Marked, n.Quotations = listWithheld(now, &q, &chosen)
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
-	elsewhere := map[event.FileID]bool{}
+	elsewhere, shown := map[event.FileID]bool{}, map[event.Offset]bool{}
+	countFiles := func(e *event.Envelope) error {
+		linked := contents.Linked(e)
+		if f, ok := e.Event.(*event.FileUploaded); ok {
+			linked = append(linked, f.File)
+		}
+		for _, id := range linked {
+			switch f, exists, err := p.storedFile(ctx, id); {
+			case err != nil:
+				return err
+			case exists && f.Room != e.Room:
+				elsewhere[id] = true
+			case exists && files[id] == "":
+				files[id], n.FileBytes = f.Room, n.FileBytes+f.Size
+			}
+		}
+		return nil
+	}
 	err = messages.each(ctx, messages.head, func(e *event.Envelope) error {
 		m, message := event.MessageOf(e)
 		if slices.Contains(c.Withheld, e.Room) {
@@ -240,30 +258,14 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 			n.WithheldMessages++
 			return nil
 		}
-		linked := contents.Linked(e)
-		if f, ok := e.Event.(*event.FileUploaded); ok {
-			linked = append(linked, f.File)
-		}
-		for _, id := range linked {
-			if _, _, err := p.Files.Known(ctx, id); err != nil { // it waits for the list of files
-				return err
-			}
-			f, ok, err := p.Files.Get(id)
-			if err != nil {
-				return err
-			}
-			if ok && f.Removed == 0 && f.Room != e.Room {
-				elsewhere[id] = true
-			}
-			if ok && f.Removed == 0 && f.Room == e.Room && files[id] == "" {
-				files[id], n.FileBytes = f.Room, n.FileBytes+f.Size
-			}
-		}
 		if message {
 			author, _ := now.Author(m.By, m.At)
 			rooms[e.Room], authors[author], n.Messages = true, true, n.Messages+1
 		}
-		return nil
+		if err := countFiles(e); err != nil {
+			return err
+		}
+		return messages.originals.each(p.Log, e.Offset, shown, countFiles)
 	})
 	n.Rooms, n.People, n.Files = len(rooms), len(authors), len(files)
 	maps.DeleteFunc(elsewhere, func(id event.FileID, _ bool) bool { return files[id] != "" })
@@ -271,6 +273,15 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 		n.Notes = FilesElsewhereNote(len(elsewhere))
 	}
 	return n, err
+}
+
+// storedFile returns a file that was uploaded and not removed.
+func (p *Prover) storedFile(ctx context.Context, id event.FileID) (f projected.File, exists bool, err error) {
+	if _, _, err := p.Files.Known(ctx, id); err != nil { // it waits for the list of files
+		return f, false, err
+	}
+	f, exists, err = p.Files.Get(id)
+	return f, exists && f.Removed == 0, err
 }
 
 // FilesElsewhereNote says that a case lacks some files, and how to get them.

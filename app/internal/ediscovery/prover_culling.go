@@ -61,6 +61,12 @@ func (p *Prover) plan(
 	}
 	state := p.Views.State()
 	log := &cullingLog{ctx: ctx, prover: p, messages: messages, last: last}
+	if q.Options["files"] == "true" {
+		request.HasFile = func(room event.RoomID, id event.FileID) (bool, error) {
+			f, exists, err := p.storedFile(ctx, id)
+			return exists && f.Room == room, err
+		}
+	}
 	forwards := newForwardHits(log, q.Terms, request.Withhold)
 	if q.Filter != "" {
 		request.IsHit, request.Unread = forwards.isHit, unreadFilesOf(q.Terms)

@@ -205,6 +205,29 @@ func (o originals) add(forward event.Offset, original event.Original) {
 	}
 }
 
+// each visits the versions that an export shows with a forward, also through further forwards. It skips those in
+// visited, and adds the others.
+func (o originals) each(log auditindex.Source, forward event.Offset, visited map[event.Offset]bool,
+	visit func(*event.Envelope) error,
+) error {
+	for next := slices.Clone(o[forward]); len(next) > 0; next = next[1:] {
+		for _, version := range next[0].Versions {
+			if visited[version.Offset] {
+				continue
+			}
+			visited[version.Offset], next = true, append(next, o[version.Offset]...)
+			run, err := log.Read(version.Offset, 1)
+			if err != nil {
+				return err
+			}
+			if err := visit(&run[0]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // refs returns all versions of the originals.
 func (o originals) refs() map[choose.Ref]bool {
 	all := map[choose.Ref]bool{}

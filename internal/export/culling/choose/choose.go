@@ -51,6 +51,9 @@ type Request struct {
 	AsRead   AsRead        // needed with Withhold
 	Last     event.Offset  // the last event that the export can have
 
+	// HasFile reports whether the export has a file that a produced message of a room links to. nil: it has no files.
+	HasFile func(event.RoomID, event.FileID) (bool, error)
+
 	// Unread, unless nil, returns the files of a message that the pool has not wholly read, with Reason and the fields
 	// before it.
 	Unread func(*event.ChatMessage) []culling.UnreadFile
@@ -259,7 +262,7 @@ func (c *chooser) learnCommon(plan *culling.Plan) (hasNew bool, err error) {
 		if plan.Fate(e.Offset) != culling.IsProduced {
 			return nil
 		}
-		more, err := c.withheld.learnCommon(e)
+		more, err := c.withheld.learnCommon(e, c.HasFile)
 		hasNew = hasNew || more
 		return err
 	})

@@ -255,6 +255,10 @@ func TestWordsThatAreProducedAnywayMakeNoQuotation(t *testing.T) {
 	const footer = " This message is confidential and meant only for the named recipient."
 	const other = " Sent from a phone, so please excuse the brevity and any typos."
 	const advice = "Do not sign the side letter before the committee meets today"
+	inFile := posts{{file: "draft", fileText: advice}, {text: advice}, {text: advice}}
+	hasFile := func(has bool) func(event.RoomID, event.FileID) (bool, error) {
+		return func(event.RoomID, event.FileID) (bool, error) { return has, nil }
+	}
 	for name, c := range map[string]struct {
 		posts   posts
 		request Request
@@ -268,8 +272,11 @@ func TestWordsThatAreProducedAnywayMakeNoQuotation(t *testing.T) {
 		"one own word": {posts{{text: "We can win this case if the judge allows it"},
 			{text: "We can win this case if the judge allows it? Never"},
 			{text: "We can win this case if the judge allows it? Never"}}, Request{}, "PWW"},
-		"only later":   {posts{{}, {text: advice + footer}, {text: "Lunch?" + footer}}, Request{}, "PWW"},
-		"only outside": {posts{{text: advice, outside: true}, {text: advice}, {text: advice}}, Request{}, "-WW"},
+		"in a produced file": {inFile, Request{HasFile: hasFile(true)}, "PWP"},
+		"of another room":    {inFile, Request{HasFile: hasFile(false)}, "PWW"},
+		"without files":      {inFile, Request{}, "PWW"},
+		"only later":         {posts{{}, {text: advice + footer}, {text: "Lunch?" + footer}}, Request{}, "PWW"},
+		"only outside":       {posts{{text: advice, outside: true}, {text: advice}, {text: advice}}, Request{}, "-WW"},
 		"only listed": {posts{{text: advice}, {text: advice}, {text: "falcon: " + advice}},
 			Request{Terms: "falcon"}, "lWW"},
 	} {

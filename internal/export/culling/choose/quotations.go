@@ -70,12 +70,24 @@ func (w *withheldContent) addFileTexts(e *event.Envelope, reason string) error {
 }
 
 // learnCommon takes a message that the export produces, and reports whether it has further runs of withheld words.
-func (w *withheldContent) learnCommon(e *event.Envelope) (hasNew bool, err error) {
+// hasFile is Request.HasFile.
+func (w *withheldContent) learnCommon(e *event.Envelope, hasFile func(event.RoomID, event.FileID) (bool, error),
+) (hasNew bool, err error) {
 	m, _ := event.MessageOf(e)
 	for _, text := range w.textsOf(&m, e.Offset) {
 		hasNew = w.runs.learnCommon(text) || hasNew
 	}
+	if hasFile == nil {
+		return hasNew, nil
+	}
 	for _, file := range contents.Linked(e) {
+		isProduced, err := hasFile(e.Room, file)
+		if err != nil {
+			return false, err
+		}
+		if !isProduced {
+			continue
+		}
 		text, err := w.log.FileText(file)
 		if err != nil {
 			return false, err
