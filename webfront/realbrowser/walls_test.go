@@ -138,8 +138,14 @@ func TestWallsInConsole(t *testing.T) {
 		b.visit("#/walls")
 		b.click(`//tr[contains(., "1 person on both sides")][contains(., "1 wall crossing to approve")]//a[.="deals"]`)
 		b.find(`//section[h2="People on both sides"]//a[.="Bob"]`)
+		b.run(nil, `const { click } = HTMLElement.prototype;
+			HTMLAnchorElement.prototype.click = function () { window.asked = this.href; click.call(this); }`)
 		if file := saved(`//button[.="Download the proof"]`, "*.zip"); !strings.Contains(file, "report.txt") {
 			b.t.Errorf("the proof has %.200q", file)
+		}
+		var asked string
+		if b.run(&asked, `return window.asked`); !strings.Contains(asked, "short=true") {
+			b.t.Errorf("a node of release 0.7 would answer %s with all events", asked)
 		}
 	})
 	step("auditor", func() {

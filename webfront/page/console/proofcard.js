@@ -11,14 +11,16 @@ import { Problem } from "./request.js";
 /**
  * @param {string} title @param {string} submit the name of the button
  * @param {string} path of the route
+ * @param {Record<string, any>} [defaults] of the route. During an upgrade, the request can reach a node with others
  */
-export function proofCard(title, submit, path) {
+export function proofCard(title, submit, path, defaults = {}) {
   const outcome = outcomeArea();
   const run = (/** @type {Record<string, string>} */ { since, until }) => {
     if (since > until) {
       throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
     }
-    downloadLink(path, { since: startOf(since), until: endOf(until), purpose: purpose() }, outcome).click();
+    const query = { ...defaults, since: startOf(since), until: endOf(until), purpose: purpose() };
+    downloadLink(path, query, outcome).click();
   };
   const view = form({ fields: [...dayFields("since", "until"), purposeField()], submit, label: "Proof", run });
   view.classList.add("asking");

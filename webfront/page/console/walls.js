@@ -3,6 +3,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { applyButton, crossingsTable } from "./crossings.js";
+import { defaultsOf } from "./described.js";
 import { linkButton, stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { showInsiders } from "./insiders.js";
@@ -160,7 +161,12 @@ function showWall({ main, signal }, w) {
     crossings(w.crossings),
     exempt(w),
     review(w.id, signal),
-    proofCard("Proof that it held", "Download the proof", at`/walls/${w.id}/proof`),
+    proofCard(
+      "Proof that it held",
+      "Download the proof",
+      at`/walls/${w.id}/proof`,
+      defaultsOf("GET", "/walls/{wall}/proof"),
+    ),
   ];
   fill(main, ...parts);
 }
