@@ -9517,7 +9517,7 @@ paths:
           name: before
           schema:
             type: string
-        - description: 'true: also search the contents of files'
+        - description: 'false: do not search the contents of files'
           in: query
           name: file_contents
           schema:

@@ -81,7 +81,7 @@ var botOtherOperations = map[string]botOperation{
 		out: botRoom{}},
 	"GET /search": {id: "Search", summary: "Search for messages", out: Found{}, query: map[string]string{
 		"text": "the query", "room": "the id of one room", "before": "the field before of the previous answer",
-		"file_contents": "true: also search the contents of files"}},
+		"file_contents": "false: do not search the contents of files"}},
 	"GET /files/{file}/{name}":  {id: "Download", summary: "Download a shared file", download: true},
 	"GET /rooms/{room}/members": {id: "ListMembers", summary: "The members of a room", out: botMembers{}},
 }

@@ -1,13 +1,16 @@
 package browser
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
 	"parley/webfront/browser/view"
+	"parley/webfront/files"
 )
 
 func TestZoneOfDays(t *testing.T) {
@@ -27,6 +30,23 @@ func TestZoneOfDays(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}
+	}
+}
+
+func TestSearchGoesOnWhileTheListOfFilesIsBehind(t *testing.T) {
+	pool := admintest.New(t, "")
+	h := houseOf(t, pool, func(c *Config) {
+		neverSettled := func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		c.Log, c.Files = pool.Log, files.New(files.Config{Settled: neverSettled})
+	})
+	alice := h.tab(t).signIn("alice")
+	alice.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: "1", Text: "budget"}, nil, 200)
+	var got Found
+	if alice.ask("GET", "/messages?text=budget", nil, &got, 200); len(got.Hits) != 1 {
+		t.Errorf("the search finds %+v", got)
 	}
 }
 

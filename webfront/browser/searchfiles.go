@@ -14,16 +14,20 @@ import (
 	"parley/search"
 )
 
+// filesWithin is how long a search waits for the list of files, unless its request insists on their contents.
+const filesWithin = time.Second
+
 // asksForFileContents reports whether a search is to look into files. A topic feed never does.
 func (c *call) asksForFileContents(ask *search.MessageQuery) bool {
-	return c.r.URL.Query().Get("file_contents") == "true" && !c.asksForTopicFeed() && ask.Text != "" &&
+	return c.r.URL.Query().Get("file_contents") != "false" && !c.asksForTopicFeed() && ask.Text != "" &&
 		c.front.cfg.Files != nil && c.front.cfg.Log != nil
 }
 
-// searchFiles lets a query look into the files that the user may download. It returns nil unless the request asks for
-// that.
+// searchFiles lets a query look into the files that the user may download. It returns nil if the search leaves them
+// out. Its answer then counts them as unsearched.
 func (c *call) searchFiles(ctx context.Context, st *chat.State, ask *search.MessageQuery) (*filesearch.Search, error) {
-	if value := c.r.URL.Query().Get("file_contents"); !slices.Contains([]string{"", "true", "false"}, value) {
+	value := c.r.URL.Query().Get("file_contents")
+	if !slices.Contains([]string{"", "true", "false"}, value) {
 		return nil, chat.Refuse(chat.CodeInvalid, "file_contents=%.40q is neither true nor false", value)
 	}
 	if !c.asksForFileContents(ask) {
@@ -37,7 +41,15 @@ func (c *call) searchFiles(ctx context.Context, st *chat.State, ask *search.Mess
 		return isShared(file, time.Now()) && gate.MaySearchFile(c.front.cfg.Pool.State(), file, c.ticket.User)
 	}
 	query := filesearch.Query{Typed: ask.Text, Matches: matcher.MatchesText, AsOf: st.Offset(), Allowed: allowed}
+	if value == "" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, filesWithin)
+		defer cancel()
+	}
 	files, err := filesearch.New(ctx, c.front.cfg.Files, c.front.cfg.Log, query)
+	if err != nil && value == "" {
+		return nil, nil
+	}
 	if err != nil && ctx.Err() != nil {
 		return nil, chat.Refuse(chat.CodeUnavailable, "this server is behind: try again")
 	}

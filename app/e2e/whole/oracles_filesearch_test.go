@@ -16,12 +16,8 @@ const (
 // beginningOf returns a term that finds only one word. It is not the whole word, so an answer with that has an excerpt.
 func beginningOf(text *word) string { return strings.TrimSuffix(text.text, "x") }
 
-func contentsQuery(terms string) url.Values {
-	return url.Values{"file_contents": {"true"}, "text": {terms}}
-}
-
 func searchInFile(w *world, m *message) {
-	w.web(w.somebody())("GET /messages?%s", contentsQuery(beginningOf(m.file.content)).Encode())
+	w.web(w.somebody())("GET /messages?%s", textQuery(beginningOf(m.file.content)))
 }
 
 // compareFileSearchWithDownloads checks that officers find the files that they can download, and users those of the
@@ -65,7 +61,7 @@ func compareFileSearchWithDownloads(w *world, complain complaint) {
 				inHistory[m.file.content] = true
 			}
 		}
-		found := w.wordsIn(p.browser.Do("GET /messages?%s", contentsQuery(anyOf).Encode()).Text, fileContent)
+		found := w.wordsIn(p.browser.Do("GET /messages?%s", textQuery(anyOf)).Text, fileContent)
 		if d := differences(found, inHistory); d != "" {
 			complain(userFindsOthers, "for %s, %s", p, d)
 		}

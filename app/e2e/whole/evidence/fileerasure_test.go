@@ -161,7 +161,7 @@ func TestRemovalErasesSearchesThatQuoteAFile(t *testing.T) {
 	r.as(r.bob, "GET /messages?text=falcon&file_contents=true")
 	r.officer.Must("GET /messages/page?filter=kestrel&file_contents=true")
 	r.officer.Must("GET /case/zip?filter=owl&format=csv")
-	r.as(r.bob, "GET /messages?text=invoice") // it was not about files, and quotes nothing
+	r.as(r.bob, "GET /messages?text=invoice&file_contents=false") // it quotes nothing
 	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, id)
 	pooltest.Until(t, "the removal of the file", func() bool {
 		return !slices.Contains(r.kindsWith("998877"), textkinds.FileContents)

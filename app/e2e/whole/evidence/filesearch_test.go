@@ -83,11 +83,11 @@ func TestSearchesFindTheContentsOfFiles(t *testing.T) {
 	})
 
 	t.Run("users", func(t *testing.T) {
-		if got := r.as(r.bob, "GET /messages?text=falcon").Text; fileWords(got) != "" {
-			t.Errorf("a search looks into files without being asked: %s", got)
+		if got := r.as(r.bob, "GET /messages?file_contents=false&text=falcon").Text; fileWords(got) != "" {
+			t.Errorf("a search looks into files against its request: %s", got)
 		}
 		for _, typed := range []string{"falcon", "alcon"} {
-			got := r.as(r.bob, "GET /messages?file_contents=true&text=%s", typed)
+			got := r.as(r.bob, "GET /messages?text=%s", typed)
 			found := pooltest.Decode[browser.Found](t, got)
 			counted := fmt.Sprint(found.Files, found.UnsearchedFiles) == "map[other_type:1 read:1] 1"
 			if fileWords(got.Text) != "posted" || len(found.Hits) != 1 || !counted {

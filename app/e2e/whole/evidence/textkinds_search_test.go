@@ -64,7 +64,8 @@ func TestSearchesCountUnsearchedFiles(t *testing.T) {
 		}
 	}
 	bobCounts := func(typed string, want int) {
-		found := pooltest.Decode[browser.Found](t, r.as(r.bob, "GET /messages?text=%s", url.QueryEscape(typed)))
+		reply := r.as(r.bob, "GET /messages?file_contents=false&text=%s", url.QueryEscape(typed))
+		found := pooltest.Decode[browser.Found](t, reply)
 		if found.UnsearchedFiles != want {
 			t.Errorf("%q counts %d files, want %d", typed, found.UnsearchedFiles, want)
 		}
