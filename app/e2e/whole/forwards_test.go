@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/log/event"
 )
 
 // forwardScene is a pool in which Ann and Bob are in Research, and Bob and Cat in Sales.
@@ -25,7 +26,8 @@ type forwardScene struct {
 }
 
 func newForwardScene(t *testing.T, previous string) *forwardScene {
-	config := pooltest.Config{"feeds": nil, "limits.posts_per_minute": 0, "limits.reads_per_minute": 0}
+	config := pooltest.Config{"feeds": nil, "limits.posts_per_minute": 0, "limits.reads_per_minute": 0,
+		"retention.every": "1s"}
 	pool := pooltest.New(t, pooltest.Options{Previous: previous, Config: config})
 	s := &forwardScene{t: t, pool: pool, browsers: map[string]*pooltest.Client{}}
 	admin := pool.Admin()
@@ -99,7 +101,7 @@ func TestForwards(t *testing.T) {
 	s.expect("Cat's search", cat.Must("GET /messages?text=falcon"), "-clients")
 	s.expect("a link that its author could not read", bob.Must("GET /messages?text=heron"), "heron", "-guess")
 	pooltest.Until(t, "the search by the original's file", func() bool {
-		return strings.Contains(bob.Must("GET /messages?text=osprey&file_contents=true").Text, "clients")
+		return strings.Contains(bob.Must("GET /messages?text=osprey").Text, "clients")
 	})
 	for _, words := range []string{"downgraded", "osprey"} {
 		s.expect("message find", s.pool.MustRun("message", "find", "--filter", words, "--room", "Sales"),
@@ -120,6 +122,8 @@ func TestForwards(t *testing.T) {
 		"a guess", "-clients out")
 	s.expect("the export of somebody who may not read it", exported("filter=falcon+OR+guess&user=cat"),
 		"a guess", "-clients out")
+	s.expect("the count", admin.Must("GET /case/count?room=Sales"), `"files":1,"file_bytes":6`)
+	s.expect("Cat's count", admin.Must("GET /case/count?user=cat"), `"files":0`)
 	s.expectOriginalsInExports(original)
 	s.expectReviews()
 
@@ -140,6 +144,63 @@ func TestForwards(t *testing.T) {
 	pooltest.Until(t, "the forward in the imported copy", func() bool { // `user erase` has hidden its original
 		return strings.Contains(copied.pool.Admin().Must("GET /messages?filter=falcon&room=Sales").Text, "clients")
 	})
+}
+
+// A restored pool and an imported one know the forwards of the past, whatever their authors may read by now.
+func TestForwardsMoveToOtherPools(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	original, unread := s.post("ann", s.research, "falcon"), s.post("ann", s.research, "heron")
+	answer := s.post("cat", s.sales, "osprey")
+	edit := s.browsers["cat"].Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"kestrel"}`, s.sales, answer)
+	s.post("bob", s.sales, "look "+linkTo(s.research, original))
+	s.post("bob", s.research, "reply "+linkTo(s.sales, pooltest.Decode[committed](t, edit).ID))
+	s.post("cat", s.sales, "a guess "+linkTo(s.research, unread))
+	s.pool.Admin().Must(`PATCH /rooms/Research {"members":{"set":["ann","cat"]}}`)
+	s.pool.Admin().Must(`PATCH /users/bob {"enable_persistent_chat":false}`)
+	check := func(pool *pooltest.Pool, how string) {
+		other := &forwardScene{t: t, pool: pool}
+		other.holdSales()
+		other.expectKept("the original after "+how, original, true)
+		other.expectKept("what Cat could not read, after "+how, unread, false)
+		pool.AwaitProjections()
+		s.expect("a search after "+how, pool.Admin().Must("GET /messages?filter=kestrel&room=Research"), "reply")
+	}
+
+	imported := s.pool.Another(t)
+	imported.MustRun("data", "import", exportData(t, s.pool), "--force")
+	check(imported, "an import")
+
+	backup := filepath.Join(t.TempDir(), "backup")
+	s.pool.MustRun("backup", "create", backup)
+	s.pool.Kill()
+	restored := s.pool.Restore(backup, "--signing-key", filepath.Join(s.pool.Dir, "pool.key"))
+	restored.Start()
+	restored.MustRun("pool", "resume", "--force")
+	check(restored, "a restore")
+}
+
+func TestRetentionSparesTheOriginalOfAHeldForward(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	original := s.post("ann", s.research, "falcon")
+	s.post("ann", s.research, "heron")
+	s.post("bob", s.sales, "look "+linkTo(s.research, original))
+	s.holdSales()
+	s.pool.Admin().Must(`PATCH /categories/Office {"retention_days":1}`)
+	s.pool.PassDays(2)
+	isStored := func(text string) bool {
+		return slices.ContainsFunc(s.pool.StoredEvents(s.pool.Nodes[0]), func(e event.Envelope) bool {
+			m, _ := event.MessageOf(&e)
+			return m.Text == text
+		})
+	}
+
+	pooltest.Until(t, "the erasure of an expired message", func() bool { return !isStored("heron") })
+	s.expect("the held original", s.pool.Admin().Must("GET /rooms/Research/messages"), "falcon")
+	s.expect("the export of its forward", s.export("--room", "Sales"), "falcon")
+	s.pool.MustRun("hold", "release", "Inquiry", "--reason", "closed", "--force")
+	pooltest.Until(t, "the erasure of the released original", func() bool { return !isStored("falcon") })
 }
 
 // A search can miss a forward because of its original's file, so the lists of unsearched files name that file.

@@ -102,8 +102,10 @@ func exportData(t testing.TB, pool *pooltest.Pool) (file string) {
 }
 
 // informational finds the fields that the format lets differ: when and by whom a room was made in that pool, and the
-// ids of a replaced version, which may have expired. Its time identifies that version.
-var informational = regexp.MustCompile(`,"created_(by|at)":"[^"]*"|"replaces":\{"message_id":\d+|,"first":\d+`)
+// ids of a replaced version, which may have expired. Its time identifies that version. The file may lack the original
+// of a forward too.
+var informational = regexp.MustCompile(`,"created_(by|at)":"[^"]*"|"replaces":\{"message_id":\d+|,"first":\d+|` +
+	`,"forwards":\[[^\]]*\]`)
 
 // exportedRows returns the rows of a data export that describe the pool's content.
 func exportedRows(export string) (rows []string) {

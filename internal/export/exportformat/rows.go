@@ -165,6 +165,14 @@ type (
 		Reactions     []event.Reaction `json:"reactions,omitempty" doc:"the same"`
 
 		Hidden bool `json:"hidden,omitempty" doc:"from users; it stays so"`
+
+		// Forwards is nil if the importing pool is to judge the links to messages, and empty if none counts.
+		Forwards []Original `json:"forwards,omitzero" doc:"the links that count; missing: rights at the import decide"`
+	}
+	// Original is a message that a forward links to, by its first version.
+	Original struct {
+		Room      event.RoomID `json:"room"`
+		MessageID uint64       `json:"message_id"`
 	}
 	// Replaced is the message that a correction replaces, or that its author has withdrawn.
 	Replaced struct {

@@ -254,7 +254,7 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 			return err
 		}
 		row := e.message(r.ID, m)
-		row.Bot = m.Bot
+		row.Bot, row.Forwards = m.Bot, e.originalsOf(r.ID, id, m)
 		if err := annotate(id, m, &row); err != nil {
 			return err
 		}

@@ -107,6 +107,12 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 		return nil
 	}
 	p.versions.apply(room, &m)
+	if v.Forwards != nil && p.now().Uses(event.Format08) { // a leader of release 0.7 could not read the command
+		m.Judged = true
+		for _, original := range v.Forwards {
+			m.Originals = append(m.Originals, event.Original{Room: original.Room, MessageID: original.MessageID})
+		}
+	}
 	if !p.now().ShowsHistory(room) {
 		p.notes.add(exportformat.Note{Room: room, What: exportformat.RowMessage, Reason: whyNoReads, Count: 1})
 	}

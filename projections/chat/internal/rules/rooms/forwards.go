@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/internal/rules/chatcmd"
@@ -17,7 +18,10 @@ import (
 // time. A legal hold that keeps the forward also keeps all versions of the original. Other links have no effect.
 func (d Decider) WithForwards(events []event.Draft, c any) []event.Draft {
 	var lookups []chatcmd.OriginalLookup
+	var judged map[version][]event.Original
 	switch c := c.(type) {
+	case *ImportMessages:
+		judged = c.judgedOriginals()
 	case *Post:
 		lookups = c.Originals
 	case *Correct:
@@ -45,6 +49,11 @@ func (d Decider) WithForwards(events []event.Draft, c any) []event.Draft {
 			e.Offset++
 		}
 		forward := d.State.ForwardOf(&e, targets)
+		if v, isImported := e.Event.(*event.MessageImported); isImported {
+			if originals, isJudged := judged[version{cmp.Or(v.SourceID, v.MessageID), v.PostedAt}]; isJudged {
+				forward.Originals = linkedAmong(originals, forwards.Targets(&m))
+			}
+		}
 		recorded = append(recorded, d.resolved(forward, lookupsByTarget(lookups)))
 	}
 	if len(recorded) == 0 {
@@ -53,6 +62,33 @@ func (d Decider) WithForwards(events []event.Draft, c any) []event.Draft {
 	record := d.forwardsDraft(&event.ForwardsRecorded{Forwards: recorded})
 	record.Salted = true // it has no command id, so that a repeated request gets the result of its message
 	return slices.Insert(events, place, record)
+}
+
+// judgedOriginals returns what the other pool has recorded, by the messages' names in the file.
+func (c *ImportMessages) judgedOriginals() map[version][]event.Original {
+	judged := map[version][]event.Original{}
+	for i := range c.Messages {
+		if m := &c.Messages[i]; m.Judged {
+			judged[version{m.ID, m.PostedAt}] = m.Originals
+		}
+	}
+	return judged
+}
+
+// linkedAmong returns those originals of a file that a link can stand for, so that a file claims no more than its texts
+// show. The ids may differ, because a link can name a later version.
+func linkedAmong(originals []event.Original, targets []forwards.Target) (linked []event.Original) {
+	linksInto := map[event.RoomID]int{}
+	for _, target := range targets {
+		linksInto[target.Room]++
+	}
+	for _, original := range originals {
+		if linksInto[original.Room] > 0 && original.MessageID != 0 {
+			linksInto[original.Room]--
+			linked = append(linked, original)
+		}
+	}
+	return linked
 }
 
 // RecordForwards decides the results of the job that finds and resolves the forwards among stored messages.

@@ -63,6 +63,11 @@ type ImportedMessage struct {
 	Bot       bool // it was sent with a token
 
 	VersionOf uint64 // with Hidden: as in the event, an id of the room
+
+	// Judged says that the other pool has recorded which links count: those to Originals, of which only the rooms and
+	// ids matter. Otherwise the rights at the import decide.
+	Judged    bool
+	Originals []event.Original
 }
 
 func (m *ImportedMessage) code(c *wire.Coder) {
@@ -88,6 +93,8 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	c.Bool(67, &m.LacksEarlier)
 	c.Bool(68, &m.Bot)
 	wire.Uint(c, 69, &m.VersionOf)
+	c.Bool(70, &m.Judged)
+	wire.Subs(c, 71, &m.Originals, (*event.Original).Code)
 }
 
 // ImportMessages decides one step of an import. If another import has changed the room since the caller compared the
