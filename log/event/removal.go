@@ -51,7 +51,8 @@ func RemovalOf(e *Envelope) func(m MessageRef, by Principal, at Time) bool {
 		return v.Names
 	case *MessagesRemoved:
 		if v.Until != 0 {
-			return func(m MessageRef, _ Principal, at Time) bool { return m.Offset < e.Offset && at <= v.Until }
+			removal := e.Offset // if the function used e, every envelope that Fold gets would move to the heap
+			return func(m MessageRef, _ Principal, at Time) bool { return m.Offset < removal && at <= v.Until }
 		}
 		named := make(map[MessageRef]bool, len(v.Messages))
 		for _, m := range v.Messages {
