@@ -33,8 +33,8 @@ var supersededAnswers = map[string]string{
 // addedOptions has, by command, the options that the changelog tells programs to add to keep their answers.
 var addedOptions = map[string]string{
 	"message context": "--all-texts=false",
-	"message find":    "--all-texts=false",
-	"message search":  "--all-texts=false",
+	"message find":    "--all-texts=false --file-contents=false",
+	"message search":  "--all-texts=false --file-contents=false",
 }
 
 // deletedFields has, by command, the fields of a line that were deleted on purpose, with a step in the changelog.
@@ -56,7 +56,10 @@ func answersAsBefore(s singleServer, dir string, answers []released.Answer) {
 			continue
 		}
 		if _, isAsked := today[command]; !isAsked {
-			args := slices.Concat(before.Command, strings.Fields(addedOptions[name]))
+			added := slices.DeleteFunc(strings.Fields(addedOptions[name]), func(option string) bool {
+				return slices.Contains(before.Command, strings.TrimSuffix(option, "=false"))
+			})
+			args := slices.Concat(before.Command, added)
 			if i := slices.Index(args, "--credentials"); i >= 0 {
 				args[i+1] = filepath.Join(dir, args[i+1])
 			}
