@@ -68,7 +68,9 @@ func searchDefaultExports(w *world, complain complaint) {
 			}
 		}
 		for _, principal := range principalPattern.FindAllStringSubmatch(exported, -1) {
-			if principal[0] != poolAddress && !strings.Contains(allowed, principal[1]) {
+			account, _, _ := strings.Cut(principal[1], "@")
+			isAllowed := strings.Contains(allowed, principal[1]) || strings.Contains(allowed, " @"+account) // mentioned
+			if principal[0] != poolAddress && !isAllowed {
 				complain("a default export names a person outside its subject", "%s as %s names %s",
 					query, format, principal[1])
 				break

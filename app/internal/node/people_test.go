@@ -59,7 +59,7 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	}
 	bot("plan-1")
 	bob.ask("POST", room+"/posts", browser.Post{Key: "2", Text: "@alice plan-2"})
-	api("PUT", "/holds/h", `{"user_uri":["alice"]}`, nil)
+	api("PUT", "/holds/h", `{"user_uri":["alice"],"with_rooms":false}`, nil)
 	var was, is, other objects.User
 	api("GET", "/users/alice", "", &was)
 	api("PATCH", "/users/alice", `{"address":"alicia"}`, &is)

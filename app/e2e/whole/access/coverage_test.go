@@ -183,6 +183,7 @@ func (n noContentTest) askAdminRoute(route string, hasPreview bool) {
 	request := n.fill(method + " " + path + " " + body)
 
 	mustSucceed := method == "GET" || strings.Contains(route, "{room}/") && !strings.Contains(route, "/crossings")
+	mustSucceed = mustSucceed && !strings.HasSuffix(route, "/stock") // only nodes may ask for it
 	var reply pooltest.Reply
 	if mustSucceed {
 		reply = n.watched(n.officer).Send(request)

@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/testutil/suite"
 	"parley/internal/text/textkinds"
+	"parley/log/event"
 )
 
 func TestEveryKindOfTextHasAPlanter(t *testing.T) {
@@ -70,6 +71,11 @@ type storedWords map[*textkinds.Kind][]*textkinds.Kind
 
 func (r *textRoom) storedWords() storedWords {
 	events, stored := r.pool.StoredEvents(r.pool.Nodes[0]), storedWords{}
+	for i := range len(events) {
+		if match, _ := event.MatchOf(&events[i]); match != nil && events[i].Kind() == event.KindPosted {
+			events = append(events, event.Envelope{Event: match})
+		}
+	}
 	for _, kind := range textkinds.All() {
 		word := wordOf(kind)
 		for i := range events {
