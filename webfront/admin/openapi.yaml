@@ -9604,7 +9604,7 @@ paths:
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -9752,7 +9752,7 @@ paths:
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -9875,7 +9875,7 @@ paths:
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -13696,7 +13696,7 @@ paths:
           schema:
             format: int64
             type: integer
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -13783,7 +13783,7 @@ paths:
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -13894,7 +13894,7 @@ paths:
           name: with_conversations
           schema:
             type: boolean
-        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is given
+        - description: for the people named, also what they received or read in any room or direct conversation. It is the default, unless with_conversations is true
           in: query
           name: with_rooms
           schema:
@@ -15154,7 +15154,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Set a legal hold on what the author of a review item wrote on that day
+      summary: Set a legal hold on what the author of a review item wrote or received on that day
       tags:
         - Review
       x-right: hold.change

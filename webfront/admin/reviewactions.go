@@ -29,7 +29,7 @@ func (a *API) reviewActionRoutes() []core.Route {
 			Summary: "Hide the message of a review item from users, with all its versions and files",
 			Params:  []core.Param{core.WhatIf}, Handle: a.onItem(a.hideItem)},
 		{Method: "POST", Path: "/review/items/{item}/hold", Right: roles.HoldChange, Out: objects.Hold{},
-			Summary: "Set a legal hold on what the author of a review item wrote on that day",
+			Summary: "Set a legal hold on what the author of a review item wrote or received on that day",
 			Params:  []core.Param{core.WhatIf}, Handle: a.onItem(a.holdItem)},
 	}
 }

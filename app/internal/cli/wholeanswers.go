@@ -51,7 +51,7 @@ func (a *app) askForWholeHold(ctx context.Context, req *apiclient.Request) error
 	body, _ := req.Body.(map[string]any)
 	people, _ := body["user_uri"].([]string)
 	setsHold := req.Method == http.MethodPut && len(req.Path) == 2 && req.Path[0] == "holds"
-	if !setsHold || len(people) == 0 || body[objects.WithRoomsKey] != nil || body[objects.WithConversationsKey] != nil {
+	if !setsHold || len(people) == 0 || body[objects.WithRoomsKey] != nil || body[objects.WithConversationsKey] == true {
 		return nil
 	}
 	var stored objects.Hold
@@ -66,5 +66,6 @@ func (a *app) askForWholeHold(ctx context.Context, req *apiclient.Request) error
 	}
 	reach, err := objects.ReachOf(true, nil, nil)
 	body[objects.WithRoomsKey] = reach.WithRooms
+	delete(body, objects.WithConversationsKey)
 	return err
 }

@@ -169,11 +169,15 @@ func (c *HoldChange) reachAfter(before *event.HoldInfo, namesPeople bool) (Reach
 	if !namesPeople || len(before.Authors) == 0 {
 		return ReachOf(namesPeople, c.WithConversations, c.WithRooms)
 	}
-	if before.WithRooms && c.WithRooms == nil && c.WithConversations != nil && !*c.WithConversations {
-		return Reach{}, chat.Refuse(chat.CodeInvalid, "with_rooms includes the direct conversations; to cover only "+
-			"what the people wrote, give --with-rooms=false, or with_rooms=false in the API")
-	}
 	next := Reach{WithConversations: before.WithConversations, WithRooms: before.WithRooms}
+	if c.WithRooms == nil && c.WithConversations != nil && !*c.WithConversations {
+		if before.WithConversations && !before.WithRooms {
+			return Reach{}, chat.Refuse(chat.CodeInvalid, "with_conversations=false alone does not say what the hold "+
+				"is to cover. For all that the people received, add --with-rooms; for only what they wrote, add "+
+				"--with-rooms=false (with_rooms in the API)")
+		}
+		return next, nil
+	}
 	Set(&next.WithConversations, c.WithConversations)
 	Set(&next.WithRooms, c.WithRooms)
 	return next, nil

@@ -20,8 +20,9 @@ const (
 	WithRoomsKey         = "with_rooms"
 )
 
-// ReachOf returns the reach of a request. An option that the request lacks is nil. A request on people that has neither
-// option covers all that they received. One that has an option covers only what it asks for.
+// ReachOf returns the reach of a request. An option that the request lacks is nil. A request on people covers all that
+// they received, unless it switches with_rooms off or asks for with_conversations. So with_conversations=false, which
+// generated clients send by themselves, narrows nothing.
 func ReachOf(namesPeople bool, withConversations, withRooms *bool) (Reach, error) {
 	var reach Reach
 	Set(&reach.WithConversations, withConversations)
@@ -33,7 +34,7 @@ func ReachOf(namesPeople bool, withConversations, withRooms *bool) (Reach, error
 	case reach.WithConversations && !namesPeople:
 		return Reach{}, chat.Refuse(chat.CodeInvalid,
 			"with_conversations needs the people or groups whose direct conversations are wanted")
-	case withConversations == nil && withRooms == nil:
+	case withRooms == nil && !reach.WithConversations:
 		reach.WithRooms = namesPeople
 	}
 	return reach, nil
@@ -55,6 +56,9 @@ func ReachIn(query url.Values, namesPeople bool) (Reach, error) {
 func SpellOutReach(query url.Values, namesPeople bool) {
 	if reach, err := ReachIn(query, namesPeople); err == nil && reach.WithRooms {
 		query.Set(WithRoomsKey, "true")
+		if !reach.WithConversations {
+			query.Del(WithConversationsKey)
+		}
 	}
 }
 

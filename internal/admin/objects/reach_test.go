@@ -13,10 +13,11 @@ func TestReachIn(t *testing.T) {
 		"with_rooms=true":          {all, refused},
 		"with_rooms=false":         {written, written},
 		"with_conversations=true":  {direct, refused},
-		"with_conversations=false": {written, written},
-		"with_rooms=false&with_conversations=true": {direct, refused},
-		"with_rooms=true&with_conversations=true":  {"{true true}", refused},
-		"with_rooms=true&with_conversations=false": {all, refused},
+		"with_conversations=false": {all, written},
+		"with_rooms=false&with_conversations=false": {written, written},
+		"with_rooms=false&with_conversations=true":  {direct, refused},
+		"with_rooms=true&with_conversations=true":   {"{true true}", refused},
+		"with_rooms=true&with_conversations=false":  {all, refused},
 	} {
 		for i, namesPeople := range []bool{true, false} {
 			values, _ := url.ParseQuery(query)

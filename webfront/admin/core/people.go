@@ -19,7 +19,7 @@ var (
 		Doc: "for the people named, of all that they received only the direct conversations"}
 	WithRooms = Param{Name: objects.WithRoomsKey, Kind: "boolean", Default: true,
 		Doc: "for the people named, also what they received or read in any room or direct conversation. " +
-			"It is the default, unless with_conversations is given"}
+			"It is the default, unless with_conversations is true"}
 )
 
 // Resolver returns the resolver of people, groups and holds for a state.

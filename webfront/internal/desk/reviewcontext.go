@@ -26,8 +26,8 @@ type ItemInContext struct {
 	file    *flaggedFile    // nil unless the item is about the contents of a stored file
 }
 
-// HoldInfo returns a legal hold that keeps all versions of the text: one on all that its author wrote on these days.
-// It has neither a room nor an exact time, because these would locate a reported message.
+// HoldInfo returns a legal hold that keeps all versions of the text: one on all that its author wrote or received on
+// these days. It has neither a room nor an exact time, because these would locate a reported message.
 func (i *ItemInContext) HoldInfo() event.HoldInfo {
 	return event.HoldInfo{
 		Reason: "Preservation of records", Authors: []event.Principal{i.author}, WithRooms: true,

@@ -20,7 +20,7 @@ export const offers = {
     label: "Hold",
     result: "held",
     effect:
-      "A legal hold keeps all that the author wrote on that day (UTC) from retention and removal. " +
+      "A legal hold keeps all that the author wrote or received on that day (UTC) from retention and removal. " +
       "While it lasts, archive deliveries from that day on cannot be retired. " +
       "It names the author and the day, but no room or message. You can change or release it under Legal holds.",
   },

@@ -125,10 +125,11 @@ func reviews() []Verb {
 			Done:     "the message is hidden from users; auditors, exports and feeds still get it"},
 		{Words: "review hold", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
 			Short: "Keep the text of an item with a legal hold",
-			Long: "The hold keeps all that the author wrote on that day (UTC), so it names no room or message.\n" +
+			Long: "The hold keeps all that the author wrote or received on that day (UTC),\n" +
+				"so it names no room or message.\n" +
 				"Set it before you close the item: retention waits only for open items.",
 			Method: http.MethodPost, Path: "/review/items/{}/hold", Right: roles.HoldChange, Slow: true,
-			Question: AfterWarnings + "Hold what the author of item %s wrote on that day?",
+			Question: AfterWarnings + "Hold what the author of item %s wrote or received on that day?",
 			Done:     `the legal hold "{hold}" keeps the text`},
 	}
 }

@@ -350,11 +350,11 @@ func holds() []Verb {
 				{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "CUSTODIANS",
 					Help: "keep only what these people wrote or received, separated by commas: alice@example.com, " +
 						"alice, a display name, or group:NAME for whoever was, is or becomes a member; \"\" for all"},
-				{Name: "with-conversations", Kind: Flag,
-					Help: "in a new hold: of what these people received, keep only their direct conversations"},
 				{Name: "with-rooms", Kind: Flag,
 					Help: "also keep what these people received or read; on in a new hold, " +
 						"unless you give --with-rooms=false or --with-conversations"},
+				{Name: "with-conversations", Kind: Flag,
+					Help: "in a new hold: of what these people received, keep only their direct conversations"},
 				{Name: "remark", Value: "TEXT", Help: "why you change the hold; its reason stays"},
 				{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
 					Help: "keep only messages posted at this time or later"},
