@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,8 +18,8 @@ import (
 // fewOriginals is up to how many versions of originals in a segment are cheaper to look at than the segment's terms.
 const fewOriginals = 256
 
-// SetForwards lets Search.Find also select a forward by the words or files of an original in a readable room. The
-// filters of the query apply only to the forward.
+// SetForwards lets Search.Find also select a forward by the words or files of an original in a readable room, also
+// through further forwards that users see in such rooms. The filters of the query apply only to the forward.
 func (q *MessageQuery) SetForwards(table *forwards.Table, readable func(event.RoomID) bool) {
 	q.forwards, q.readable = table, readable
 }
@@ -55,18 +56,34 @@ func (s *Search) addForwards(ctx context.Context, q *MessageQuery, which *select
 	ctx, cancel := context.WithTimeout(ctx, s.within/2)
 	defer cancel()
 	found := &byOriginals{messages: map[messageKey]bool{}}
+	var next []string // the documents of the newly found forwards that are originals too
 	add := func(o event.Offset, r row) {
 		if !q.readable(r.roomID()) {
 			return
 		}
 		for _, link := range q.forwards.ForwardsOf(o) {
-			found.documents = append(found.documents, documentID(link.Message.Offset))
-			found.messages[messageKey{string(appendRoom(nil, link.Room)), link.Message.MessageID}] = true
+			key := messageKey{string(appendRoom(nil, link.Room)), link.Message.MessageID}
+			if found.messages[key] { // so circles end
+				continue
+			}
+			document := documentID(link.Message.Offset)
+			found.documents, found.messages[key] = append(found.documents, document), true
+			if q.forwards.IsOriginal(link.Message.Offset) {
+				next = append(next, document)
+			}
 		}
 	}
 	byWords := which.withoutFilters()
 	byWords.without = []string{tagAside}
-	err = s.messages.read(func(all []*segment) error { return byWords.eachOriginal(ctx, all, q.forwards, add) })
+	err = s.messages.read(func(all []*segment) error {
+		err := byWords.eachOriginal(ctx, all, q.forwards, add)
+		for err == nil && len(next) > 0 {
+			step := next
+			next = nil
+			err = eachShown(ctx, all, step, add)
+		}
+		return err
+	})
 	if len(found.documents) > 0 {
 		which.originals = found
 	}
@@ -77,6 +94,23 @@ func (s *Search) addForwards(ctx context.Context, q *MessageQuery, which *select
 		return false, fmt.Errorf("cannot search the forwarded messages: %w", err)
 	}
 	return false, nil
+}
+
+// eachShown visits those of some messages that users see. A message that is set aside has another document id.
+func eachShown(ctx context.Context, all []*segment, documents []string, visit func(event.Offset, row)) error {
+	for _, in := range all {
+		docs, err := in.Segment().DocNumbers(documents)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		c := &candidates{segment: in}
+		for it := roaring.And(docs, in.DocNumbersLive()).Iterator(); it.HasNext(); {
+			if err := c.row(it.Next(), visit); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // AuditOriginals returns the versions of originals that have the words of a query, as AuditWithin finds them. It

@@ -130,9 +130,9 @@ func (w *world) compareOriginals(p *person, exported, stored wordSet, complain c
 	}
 }
 
-// isOrWasForwardedIn reports whether a room has a message or a forward of it.
+// isOrWasForwardedIn reports whether a room has a message or a forward of it, also through further forwards.
 func (w *world) isOrWasForwardedIn(m *message, r *room) bool {
-	isThere := func(f *forwarding) bool { return f.original == m && f.forward.room == r }
+	isThere := func(f *forwarding) bool { return f.original == m && w.isOrWasForwardedIn(f.forward, r) }
 	return m.room == r || slices.ContainsFunc(w.forwardings, isThere)
 }
 

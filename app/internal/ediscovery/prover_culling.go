@@ -98,16 +98,28 @@ func (p *Prover) plan(
 		return chosen, chat.Refuse(chat.CodeNotFound, "the people, rooms and period of this export have no message "+
 			"%s. Check the id with `parley message find`", nameMessages(state, outside))
 	}
+	warnings := cullingWarnings(state, q, &chosen)
+	missedForwards, err := forwards.describeMissed(state)
+	if err != nil {
+		return chosen, err
+	}
 	if q.Filter != "" && !chosen.Produces {
+		advice := "Check their spelling"
+		if missedForwards != "" {
+			advice = "Note that " + missedForwards
+		}
 		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message and no file among the people, "+
 			"rooms and period of this export. Uploads that were never posted do not count. %s",
-			firstOf([]string{q.Filter}), strings.TrimSuffix("Check their spelling; "+unreadFiles, "; "))
+			firstOf([]string{q.Filter}), strings.TrimSuffix(advice+"; "+unreadFiles, "; "))
 	}
 	if unreadFiles != "" {
 		q.Tell(unreadFiles + ", and so does " + culling.FileUnsearched + " in the export")
 	}
-	for _, warning := range cullingWarnings(state, q, &chosen) {
+	for _, warning := range warnings {
 		q.Tell(warning)
+	}
+	if missedForwards != "" {
+		q.Tell(missedForwards)
 	}
 	return chosen, nil
 }

@@ -8,51 +8,134 @@ import (
 	"parley/internal/export/culling"
 	"parley/internal/export/culling/choose"
 	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/forwards"
 )
 
-// forwardHits makes a forward a hit of an export if one of its originals has the terms.
+// forwardHits makes a forward a hit of an export if an original that the export may show with it has the terms.
 type forwardHits struct {
 	log      *cullingLog
 	terms    adminapi.CaseTerms
 	withheld map[choose.Ref]bool
+	table    *forwards.Table
 
-	forwards []forwardInScope    // that isHit has seen
-	hasTerms map[choose.Ref]bool // by the first version of an original
-	err      error               // the first failure; hits may be missing then
+	shown    *chainSearch
+	forwards []forwardInScope      // that isHit has seen
+	missed   []forwardInScope      // those that are no hits
+	hasTerms map[event.Offset]bool // by the version of an original
+	err      error                 // the first failure; hits may be missing then
 }
 
 func newForwardHits(log *cullingLog, terms adminapi.CaseTerms, withhold []choose.Withholding) *forwardHits {
-	f := &forwardHits{log: log, terms: terms, withheld: map[choose.Ref]bool{}, hasTerms: map[choose.Ref]bool{}}
+	f := &forwardHits{log: log, terms: terms, withheld: map[choose.Ref]bool{}, hasTerms: map[event.Offset]bool{},
+		table: log.prover.Views.State().Forwards()}
 	for _, message := range withhold {
 		f.withheld[message.Ref] = true
 	}
+	f.shown = f.newSearch(func(forward forwardInScope) []event.Original {
+		return log.messages.originals[forward.Offset]
+	})
 	return f
 }
 
-// isHit reports whether a message has the terms, or forwards a message that has them.
+// isHit reports whether a message has the terms, or forwards a message that has them, also through further forwards.
 func (f *forwardHits) isHit(e *event.Envelope) bool {
-	originals := f.log.messages.originals[e.Offset]
-	if len(originals) > 0 {
-		m, _ := event.MessageOf(e)
-		ref := event.MessageRef{MessageID: m.ID, Offset: e.Offset}
-		f.forwards = append(f.forwards, forwardInScope{e.Room, event.Posting{MessageRef: ref, By: m.By, At: m.At}})
+	m, _ := event.MessageOf(e)
+	if len(f.table.LinksOf(e.Room, m.ID)) == 0 {
+		return f.terms.Finds(e)
 	}
-	return f.terms.Finds(e) || slices.ContainsFunc(originals, func(original event.Original) bool {
-		isWithheld := func(v event.Posting) bool { return f.withheld[choose.Ref{Room: original.Room, ID: v.MessageID}] }
-		return !slices.ContainsFunc(original.Versions, isWithheld) && f.finds(&original)
+	ref := event.MessageRef{MessageID: m.ID, Offset: e.Offset}
+	forward := forwardInScope{e.Room, event.Posting{MessageRef: ref, By: m.By, At: m.At}}
+	f.forwards = append(f.forwards, forward)
+	if f.terms.Finds(e) || f.shown.finds(forward) {
+		return true
+	}
+	f.missed = append(f.missed, forward)
+	return false
+}
+
+// describeMissed names the forwards that would be hits if the export's people could have read their originals. It
+// returns "" if there are none. The terms that it finds no longer count as unused.
+func (f *forwardHits) describeMissed(state *chat.State) (string, error) {
+	scope := f.log.messages
+	anywhere := f.newSearch(func(forward forwardInScope) []event.Original {
+		isInWithheldRoom := func(original event.Original) bool { return slices.Contains(scope.Withheld, original.Room) }
+		return slices.DeleteFunc(f.table.OriginalsOf(forward.room, forward.MessageID), isInWithheldRoom)
+	})
+	var refs []choose.Ref
+	for _, forward := range f.missed {
+		if anywhere.finds(forward) {
+			refs = append(refs, choose.Ref{Room: forward.room, ID: forward.MessageID})
+		}
+	}
+	if len(refs) == 0 || f.err != nil {
+		return "", f.err
+	}
+	why := "no selected person could read"
+	if len(scope.People) == 0 {
+		why = "their authors could not read"
+	}
+	return "these forwards are left out of the hits, because " + why + " the originals with the terms: " +
+		nameMessages(state, refs), nil
+}
+
+// isWithheld reports whether the export is asked to withhold a version of an original.
+func (f *forwardHits) isWithheld(original *event.Original) bool {
+	return slices.ContainsFunc(original.Versions, func(version event.Posting) bool {
+		return f.withheld[choose.Ref{Room: original.Room, ID: version.MessageID}]
 	})
 }
 
-func (f *forwardHits) finds(original *event.Original) bool {
-	key := choose.Ref{Room: original.Room, ID: original.MessageID}
-	found, known := f.hasTerms[key]
-	for i := 0; i < len(original.Versions) && !known && !found && f.err == nil; i++ {
+// findsIn reports whether the version of an original has the terms itself.
+func (f *forwardHits) findsIn(version event.Offset) bool {
+	found, isKnown := f.hasTerms[version]
+	if !isKnown && f.err == nil {
 		var run []event.Envelope
-		run, f.err = f.log.prover.Log.Read(original.Versions[i].Offset, 1)
+		run, f.err = f.log.prover.Log.Read(version, 1)
 		found = len(run) > 0 && !run[0].Erased && f.terms.Finds(&run[0])
+		f.hasTerms[version] = found
 	}
-	f.hasTerms[key] = found
 	return found
+}
+
+// chainSearch looks for the terms in the originals of forwards, and in theirs. A withheld original ends a chain.
+type chainSearch struct {
+	hits         *forwardHits
+	originalsOf  func(forwardInScope) []event.Original
+	leadsToTerms map[event.Offset]bool // by forward, where that is known
+}
+
+func (f *forwardHits) newSearch(originalsOf func(forwardInScope) []event.Original) *chainSearch {
+	return &chainSearch{hits: f, originalsOf: originalsOf, leadsToTerms: map[event.Offset]bool{}}
+}
+
+// finds reports whether a chain leads from a forward to the terms.
+func (c *chainSearch) finds(forward forwardInScope) bool {
+	visited := map[event.Offset]bool{}
+	if c.follow(forward, visited) {
+		return true
+	}
+	for version := range visited { // only now, because a circle cuts the search from a single version short
+		c.leadsToTerms[version] = false
+	}
+	return false
+}
+
+func (c *chainSearch) follow(forward forwardInScope, visited map[event.Offset]bool) bool {
+	if found, isKnown := c.leadsToTerms[forward.Offset]; isKnown || visited[forward.Offset] {
+		return found
+	}
+	visited[forward.Offset] = true
+	for _, original := range c.originalsOf(forward) {
+		leadsOn := func(version event.Posting) bool {
+			return c.hits.findsIn(version.Offset) || c.follow(forwardInScope{original.Room, version}, visited)
+		}
+		if !c.hits.isWithheld(&original) && slices.ContainsFunc(original.Versions, leadsOn) {
+			c.leadsToTerms[forward.Offset] = true
+			return true
+		}
+	}
+	return false
 }
 
 // addUnread adds to a plan the unread files that only originals have, each with its first forward. The withheld
@@ -71,34 +154,23 @@ func (f *forwardHits) addUnread(plan *culling.Plan) error {
 		if plan.Fate(forward.Offset) == culling.IsWithheld {
 			continue
 		}
-		for _, version := range versionsOf(f.log.messages.originals[forward.Offset]) {
-			if isRead[version.Offset] {
-				continue
-			}
-			isRead[version.Offset] = true
-			run, err := f.log.prover.Log.Read(version.Offset, 1)
-			if err != nil {
-				return err
-			}
-			original, _ := event.MessageOf(&run[0])
+		err := f.log.messages.originals.each(f.log.prover.Log, forward.Offset, isRead, func(e *event.Envelope) error {
+			original, _ := event.MessageOf(e)
 			for _, file := range unreadOf(&original) {
 				if !isListed[file] {
 					isListed[file] = true
 					file.Offset, file.Room, file.MessageID = forward.Offset, forward.room, forward.MessageID
-					file.By, file.At = forward.By, forward.At
+					file.By, file.At, file.Reason = forward.By, forward.At, file.Reason+", in a forwarded message"
 					plan.Unread = append(plan.Unread, file)
 				}
 			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
 	slices.SortStableFunc(plan.Unread, func(a, b culling.UnreadFile) int { return cmp.Compare(a.Offset, b.Offset) })
 	plan.UnreadFiles = len(plan.Unread)
 	return nil
-}
-
-func versionsOf(originals []event.Original) (versions []event.Posting) {
-	for i := range originals {
-		versions = append(versions, originals[i].Versions...)
-	}
-	return versions
 }

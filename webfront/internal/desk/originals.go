@@ -26,7 +26,8 @@ func (d *Desk) storedAt(ctx context.Context, room event.RoomID, ref event.Messag
 	return &list[0], nil
 }
 
-// ForwardsWith returns the forwards whose originals have the words of a question, by offset. It ignores the filters.
+// ForwardsWith returns the forwards whose originals have the words of a question, and the forwards of those, by offset.
+// It ignores the filters.
 func (d *Desk) ForwardsWith(ctx context.Context, q Question) (map[event.Offset]*forwards.Link, error) {
 	if d.State.Forwards().CountVersions() == 0 {
 		return nil, nil
@@ -68,9 +69,11 @@ func (d *Desk) forwardsWith(ctx context.Context, a *asked) (map[event.Offset]*fo
 		}
 	}
 	found := map[event.Offset]*forwards.Link{}
-	for _, version := range versions {
-		for _, link := range table.ForwardsOf(version) {
-			found[link.Message.Offset] = link
+	for ; len(versions) > 0; versions = versions[1:] {
+		for _, link := range table.ForwardsOf(versions[0]) {
+			if forward := link.Message.Offset; found[forward] == nil { // once, so that circles end
+				found[forward], versions = link, append(versions, forward)
+			}
 		}
 	}
 	return found, a.InFiles.Err()

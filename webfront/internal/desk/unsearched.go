@@ -93,14 +93,21 @@ func (d *Desk) forwardedFiles(ctx context.Context, q Question, byOthers recipien
 
 	files = map[SharedFile]FileWithin{}
 	isRead := map[event.Offset]bool{}
+	var originals []event.Original
 	for _, link := range links[:min(most, len(links))] {
-		for _, original := range d.State.Forwards().OriginalsOf(link.Room, link.Message.MessageID) {
-			if first := original.Versions[0].Offset; !isRead[first] {
-				isRead[first] = true
-				if err := d.addFilesOf(ctx, &original, files); err != nil {
-					return nil, false, err
-				}
-			}
+		originals = append(originals, d.State.Forwards().OriginalsOf(link.Room, link.Message.MessageID)...)
+	}
+	for ; len(originals) > 0; originals = originals[1:] {
+		original := originals[0]
+		if isRead[original.Versions[0].Offset] {
+			continue
+		}
+		isRead[original.Versions[0].Offset] = true
+		if err := d.addFilesOf(ctx, &original, files); err != nil {
+			return nil, false, err
+		}
+		for _, version := range original.Versions {
+			originals = append(originals, d.State.Forwards().OriginalsOf(original.Room, version.MessageID)...)
 		}
 	}
 	return files, len(links) <= most, nil
