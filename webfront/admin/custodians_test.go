@@ -114,7 +114,6 @@ func TestHoldOnGroupKeepsWhoeverWasAMember(t *testing.T) {
 
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["carol"]}`)
 	f.expectHeld(false, hall, "alice")
-	f.refused(404, chat.CodeNotFound, "PUT", "/holds/H", `{"user_uri":["group:Desk"]}`)
 	f.refused(404, chat.CodeNotFound, "PUT", "/holds/H", fmt.Sprintf(`{"user_uri":[%q]}`, set.UserURI[0]))
 }
 

@@ -158,6 +158,9 @@ func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) 
 	}
 	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs(), InFiles: l.own.InFiles, Hold: l.hold}
 	asked.Text = l.typed
+	if l.search && l.typed != "" {
+		core.AddWarnings(w, core.ForwardWarnings(l.state))
+	}
 	if err := core.WarnOfUnsearchedFiles(w, r, d, asked, l.byOthers, texts); err != nil {
 		return nil, err
 	}

@@ -22,12 +22,17 @@ func TestReachOfAHoldThroughItsChanges(t *testing.T) {
 		{`{"user_uri":["alice"]}`, "false true"}, // its first people
 		{`{"user_uri":["bob"],"reason":"r"}`, "false true"},
 		{`{"with_rooms":true,"with_conversations":false}`, "false true"}, // as it was read
-		{`{"with_conversations":false}`, "refused"},
+		{`{"with_conversations":false}`, "false true"},
 		{`{"with_conversations":true}`, "true true"},
 		{`{"with_rooms":true,"with_conversations":false}`, "false true"},
 		{`{"with_conversations":true}`, "true true"},
 		{`{"with_rooms":false}`, "true false"},
+		{`{"with_conversations":false}`, "refused"},
+		{`{"with_rooms":false,"with_conversations":false}`, "false false"},
 		{`{"with_conversations":false}`, "false false"},
+		{`{"user_uri":[]}`, "false false"},
+		{`{"user_uri":["alice"],"with_conversations":false}`, "false true"},
+		{`{"with_rooms":false}`, "false false"},
 		{`{"user_uri":["alice","bob"]}`, "false false"},
 		{`{"user_uri":[]}`, "false false"},
 		{`{"user_uri":["alice"],"with_conversations":true}`, "true false"},
@@ -188,6 +193,52 @@ func TestHoldIsResolvedWhenSomethingMayBeDue(t *testing.T) {
 		due, err := finder.HoldsToResolve(t.Context(), f.pool.State(), f.pool.Now())
 		if err != nil || fmt.Sprint(due) != step.due {
 			t.Errorf("after %s: %v, %v", step.name, due, err)
+		}
+	}
+}
+
+func TestRemovedGroupMeansItsMembersDuringThePeriod(t *testing.T) {
+	f, _ := indexed(t)
+	hall, during := f.changingDesk()
+	id := f.pool.State().Directory().GroupByName("Desk").ID
+	want[any](f, 200, "DELETE", "/groups/Desk", "")
+	query := fmt.Sprint("with_rooms=false&all_texts=false&start_date=", during["bob"], "&user_uri=group:")
+	f.same("by its name", f.pages(query+"desk"), "bob; dave; dave")
+	f.same("by its id", f.pages(query+string(id)), "bob; dave; dave")
+	f.refused(404, chat.CodeNotFound, "GET", "/messages/page?user_uri=group:Never", "")
+	f.refused(404, chat.CodeNotFound, "GET", "/rooms/Hall/messages?user_uri=group:Desk", "") // it checks a removal
+
+	change := fmt.Sprintf(`{"user_uri":["group:Desk"],"with_rooms":false,"start_date":%q}`, during["bob"])
+	if got := f.warnings("PUT", "/holds/H1", change); !strings.Contains(got, `"Desk" was removed`) {
+		t.Errorf("the warnings of the hold: %s", got)
+	}
+	for user, isHeld := range map[string]bool{"alice": false, "bob": true, "dave": true, "robert": false} {
+		f.expectHeld(isHeld, hall, user)
+	}
+}
+
+func TestWarningThatForwardsWaitForTheUpgrade(t *testing.T) {
+	for _, format := range []string{event.PreviousFormat, event.NewestFormat} {
+		f := fixtureOf(t, admintest.NewIn(t, "", format))
+		f.town()
+		f.write(f.openRoom("Hall"), "bob", "falcon")
+		const preview, removal = "/rooms/Hall/messages/remove?what_if=true", `{"user_uri":["bob"],"remove":true}`
+		for _, step := range []struct {
+			method, path, body string
+			warns              bool
+		}{
+			{"POST", preview, removal, false},
+			{"PUT", "/holds/H", `{"user_uri":["alice"],"with_rooms":false}`, true},
+			{"POST", preview, removal, true},
+			{"GET", "/messages?filter=falcon", "", true},
+			{"GET", "/messages/page?filter=falcon", "", true},
+			{"GET", "/messages/page", "", false},
+			{"GET", "/case?room=Hall", "", true},
+		} {
+			warnings := f.warnings(step.method, step.path, step.body)
+			if strings.Contains(warnings, "forwards count only") != (step.warns && format == event.PreviousFormat) {
+				t.Errorf("%s, %s %s: %q", format, step.method, step.path, warnings)
+			}
 		}
 	}
 }

@@ -318,6 +318,9 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		return held
 	}
 	x.warn(w)
+	if !x.hide {
+		core.WarnOfUnheldOriginals(w, r, x.s)
+	}
 	warnOfProtectedSearches(w, "a legal hold", keptByHold)
 	warnOfProtectedSearches(w, "a minimum retention", keptByRetention)
 	warnOfErasedWords(w, words)

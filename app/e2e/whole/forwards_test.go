@@ -228,7 +228,7 @@ func TestUnsearchedFilesOfOriginals(t *testing.T) {
 	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(advice), "--as", "withhold",
 		"--reason", "advice")
 	s.expect("an export that only lists the forward", s.export("--room", "Sales", "--filter", "heron", "--around", "0"),
-		"zqscan.doc,3,", "-zqadvice", "-zqguess")
+		"zqscan.doc,3,", ", in a forwarded message", "-zqadvice", "-zqguess")
 }
 
 // export returns all bytes of an export that the verifier accepts.
@@ -293,6 +293,40 @@ func TestOriginalsByEarlierRights(t *testing.T) {
 	members(`["ann","bob"]`)
 	s.expect("after Cat could read them", s.export("--user", "cat"), "osprey", "falcon", "heron")
 	s.expect("the readers of an original", s.pool.Admin().Must("GET /rooms/Research/readers?id=%d", first), "admin:")
+}
+
+// Searches and exports follow a chain of forwards, but only through messages that they may show.
+func TestChainsOfForwards(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	admin, bob := s.pool.Admin(), s.browsers["bob"]
+	first := s.post("bob", s.sales, "falcon")
+	second := s.post("bob", s.research, "osprey "+linkTo(s.sales, first))
+	s.post("bob", s.sales, "zqlook "+linkTo(s.research, second))
+	bob.Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"falcon %s"}`, s.sales, first, linkTo(s.research, second))
+	s.pool.AwaitProjections()
+
+	s.expect("the compliance search", admin.Must("GET /messages/page?filter=falcon&room=Sales"), "zqlook")
+	s.expect("Bob's search", bob.Must("GET /messages?text=falcon&room=%s", s.sales), "zqlook")
+	s.expect("Cat's search", s.browsers["cat"].Must("GET /messages?text=falcon"), "falcon", "-zqlook")
+	byTerms := func(options ...string) string {
+		return s.export(append(options, "--filter", "falcon", "--around", "0")...)
+	}
+	s.expect("an export", byTerms("--room", "Sales"), "zqlook")
+	s.expect("an export without the middle", byTerms("--room", "Sales", "--withhold-message",
+		fmt.Sprint("Research/", second, "=advice")), "-zqlook")
+	s.expect("Cat's export", byTerms("--user", "cat"), "-zqlook", "-left out of the hits")
+	const why = "no selected person could read"
+	s.expect("its warning", admin.Must("GET /case/count?user=cat&filter=falcon"), why, "Sales/2")
+	s.expect("its refusal", admin.Do("GET /case/count?user=cat&filter=osprey"), "find no message", why, "-spelling")
+
+	admin.Must(`POST /rooms/Research/messages/remove {"id":%d,"hide":true}`, second)
+	s.pool.AwaitProjections()
+	s.expect("Bob's search through a hidden message", bob.Must("GET /messages?text=falcon"), "falcon", "-zqlook")
+
+	admin.Must(`POST /groups {"name":"Gone","members":{"add":["cat"]}}`)
+	admin.Must("DELETE /groups/Gone")
+	s.expect("the export of a removed group", s.export("--group", "Gone"), "zqlook", "-osprey")
 }
 
 // A file that nobody could search may be why a forward is no hit, unless its original is withheld.

@@ -40,6 +40,7 @@ type History struct {
 	state   *chat.State
 	ofGroup map[event.Principal][]*membership // the oldest first
 	members map[event.Principal]*member       // by their present address
+	removed map[event.Principal]string        // the last names of the removed groups
 }
 
 var kinds = []event.Kind{
@@ -49,7 +50,8 @@ var kinds = []event.Kind{
 
 // Read returns the memberships up to a state. If index is nil, it reads the whole log.
 func Read(ctx context.Context, log auditindex.Source, index *auditindex.Index, s *chat.State) (*History, error) {
-	h := &History{state: s, ofGroup: map[event.Principal][]*membership{}, members: map[event.Principal]*member{}}
+	h := &History{state: s, ofGroup: map[event.Principal][]*membership{}, members: map[event.Principal]*member{},
+		removed: map[event.Principal]string{}}
 	events := index.Find(1, s.Offset(), auditindex.All{auditindex.Kinds(kinds...)})
 	err := events.Skim(ctx, log, func(e *event.Envelope) error {
 		h.follow(e)
@@ -77,6 +79,7 @@ func (h *History) follow(e *event.Envelope) {
 			stay.who.leave(group, e.At)
 		}
 		h.remove(group, e)
+		h.removed[group] = v.Name
 	case *event.UserRenamed:
 		account := h.member(v.User)
 		delete(h.members, v.User)
@@ -122,6 +125,23 @@ func (m *member) leave(group event.Principal, at event.Time) {
 		stay.to = at
 		delete(m.in, group)
 	}
+}
+
+// NameOfRemoved returns the last name of a group, if that group was removed.
+func (h *History) NameOfRemoved(group event.Principal) (name string, wasRemoved bool) {
+	name, wasRemoved = h.removed[group]
+	return name, wasRemoved
+}
+
+// RemovedCalled returns the removed groups that last had a name, ignoring case, ascending.
+func (h *History) RemovedCalled(name string) (groups []event.Principal) {
+	for group, last := range h.removed {
+		if event.FoldName(last) == event.FoldName(name) {
+			groups = append(groups, group)
+		}
+	}
+	slices.Sort(groups)
+	return groups
 }
 
 // During returns the people who were in a group at some time of a period, also through nested groups, ascending.

@@ -4,10 +4,12 @@ package custodians
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
 	"parley/internal/admin/objects"
+	"parley/internal/past/memberships"
 	"parley/internal/past/recipients"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -60,11 +62,17 @@ func (r Resolver) Resolve(ctx context.Context, q Question) (Selection, error) {
 		return Selection{}, err
 	}
 	sel := Selection{Reach: q.Reach, People: held}
+	history := recipients.Finder{Log: r.Log, Index: r.Index}.Memberships(ctx, r.State)
 	var others []string
 	for _, name := range names {
-		if isAdminOrNode(name) {
+		switch {
+		case isAdminOrNode(name):
 			sel.People = append(sel.People, event.Principal(name))
-		} else {
+		case !q.PresentMembers && NamesUnknownGroup(r.State, name):
+			if err := sel.addRemovedGroups(r.State, history, name, q.Period); err != nil {
+				return Selection{}, err
+			}
+		default:
 			others = append(others, name)
 		}
 	}
@@ -72,9 +80,8 @@ func (r Resolver) Resolve(ctx context.Context, q Question) (Selection, error) {
 	if err != nil {
 		return Selection{}, err
 	}
-	membersOf := r.membersFor(ctx, &q)
 	for _, who := range named {
-		if err := sel.add(r.State, who, membersOf); err != nil {
+		if err := sel.add(r.State, history, who, &q); err != nil {
 			return Selection{}, err
 		}
 	}
@@ -93,51 +100,80 @@ func isAdminOrNode(name string) bool {
 	return strings.HasPrefix(name, "admin:") || strings.HasPrefix(name, "node:")
 }
 
-// groupMembers returns the addresses that mean the members of a group now.
-type groupMembers func(group event.Principal) ([]event.Principal, error)
-
-// membersFor returns the groupMembers of a question. It reads the log once, and only if it is called.
-func (r Resolver) membersFor(ctx context.Context, q *Question) groupMembers {
-	read := recipients.Finder{Log: r.Log, Index: r.Index}.Memberships(ctx, r.State)
-	return func(group event.Principal) (members []event.Principal, err error) {
-		if q.PresentMembers {
-			for member := range r.State.Directory().UsersIn(group) {
-				members = append(members, member.URI)
-			}
-			return members, nil
-		}
-		history, err := read()
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range history.During(group, q.Period) {
-			members = append(members, r.State.People().Name(id))
-		}
-		return members, nil
+// NamesUnknownGroup reports whether a name is group:NAME, and no present group has that name.
+func NamesUnknownGroup(s *chat.State, name string) bool {
+	if !objects.NamesGroup(name) {
+		return false
 	}
+	_, err := objects.AuthorsAndGroups(s, []string{name})
+	return errors.Is(err, chat.ErrNotFound)
 }
 
-// add adds a person, or the members of a group. It refuses an empty group, because no people would mean everybody.
-func (sel *Selection) add(s *chat.State, who event.Principal, membersOf groupMembers) error {
+// add adds a person, or the members of a group.
+func (sel *Selection) add(s *chat.State, read recipients.Memberships, who event.Principal, q *Question) error {
 	id, isGroup := who.Group()
 	if !isGroup {
 		sel.People = append(sel.People, who)
 		return nil
 	}
 	group := s.Directory().Group(id)
-	if group == nil {
-		return chat.Refuse(chat.CodeNotFound, "there is no group with the id %s", id)
+	if group != nil && q.PresentMembers {
+		var members []event.Principal
+		for member := range s.Directory().UsersIn(who) {
+			members = append(members, member.URI)
+		}
+		return sel.addGroup(group.Info.Name, members)
 	}
-	members, err := membersOf(who)
+	history, err := read()
 	if err != nil {
 		return err
 	}
+	name, wasRemoved := history.NameOfRemoved(who)
+	if group != nil {
+		name = group.Info.Name
+	} else if !wasRemoved || q.PresentMembers {
+		return chat.Refuse(chat.CodeNotFound, "there is no group with the id %s", id)
+	}
+	return sel.addGroup(name, membersDuring(s, history, q.Period, who))
+}
+
+// addRemovedGroups adds the members of all removed groups that group:NAME means.
+func (sel *Selection) addRemovedGroups(s *chat.State, read recipients.Memberships, typed string, period event.Period,
+) error {
+	history, err := read()
+	if err != nil {
+		return err
+	}
+	_, name, _ := strings.Cut(typed, ":")
+	name = strings.TrimSpace(name)
+	groups := history.RemovedCalled(name)
+	if len(groups) == 0 {
+		return chat.Refuse(chat.CodeNotFound, "there is no group %q", name)
+	}
+	name, _ = history.NameOfRemoved(groups[0])
+	return sel.addGroup(name, membersDuring(s, history, period, groups...))
+}
+
+// membersDuring returns the addresses that now mean the people who were in some groups during a period.
+func membersDuring(s *chat.State, history *memberships.History, period event.Period, groups ...event.Principal,
+) (members []event.Principal) {
+	for _, group := range groups {
+		for _, id := range history.During(group, period) {
+			members = append(members, s.People().Name(id))
+		}
+	}
+	slices.Sort(members)
+	return slices.Compact(members)
+}
+
+// addGroup refuses an empty group, because no people would mean everybody.
+func (sel *Selection) addGroup(name string, members []event.Principal) error {
 	if len(members) == 0 {
-		return chat.Refuse(chat.CodeInvalid, "group %q has no members in this period", group.Info.Name).
+		return chat.Refuse(chat.CodeInvalid, "group %q has no members in this period", name).
 			Because(chat.CauseEmptyGroup, "")
 	}
 	sel.People = append(sel.People, members...)
-	sel.Groups = append(sel.Groups, Group{Name: group.Info.Name, Members: len(members)})
+	sel.Groups = append(sel.Groups, Group{Name: name, Members: len(members)})
 	return nil
 }
 

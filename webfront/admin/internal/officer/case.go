@@ -86,6 +86,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err := a.resolveCasePeople(r.Context(), &q); err != nil {
 			return err
 		}
+		q.Notes = append(q.Notes, core.ForwardWarnings(a.Pool.State())...)
 		core.AddWarnings(w, q.Notes)
 		q.Limits = new(event.Disclosure)
 		q.Warn = func(warning string) { warnSender(w, r, warning) }

@@ -135,11 +135,15 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	}
 	change := func() error {
 		s := a.Pool.State()
-		cmd, err := objects.HoldCommand(s, name, c)
+		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
+		asked, err := a.replaceRemovedGroups(r.Context(), w, s, name, *c)
 		if err != nil {
 			return err
 		}
-		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
+		cmd, err := objects.HoldCommand(s, name, asked)
+		if err != nil {
+			return err
+		}
 		if err := a.addFormerMembers(r.Context(), w, s, cmd); err != nil {
 			return err
 		}
@@ -151,8 +155,9 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			core.AddWarning(w, "`parley pool upgrade finish` will widen this hold to what its custodians received; "+
 				"to keep only what they wrote, set it again afterwards with --with-rooms=false")
 		}
-		if c.UserURI != nil {
-			core.AddWarnings(w, leftOutOfHold(s, &next, *c.UserURI))
+		core.AddWarnings(w, core.ForwardWarnings(s))
+		if asked.UserURI != nil {
+			core.AddWarnings(w, leftOutOfHold(s, &next, *asked.UserURI))
 		}
 		if core.AsksWhatIf(r) {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
@@ -168,6 +173,43 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		return change()
 	}
 	return core.RetryConflict(r.Context(), revision, change)
+}
+
+// replaceRemovedGroups returns a change in which the members during the hold's period stand for the names of removed
+// groups, because a hold cannot get a group that does not exist.
+func (a *API) replaceRemovedGroups(ctx context.Context, w http.ResponseWriter, s *chat.State, hold string,
+	c objects.HoldChange,
+) (*objects.HoldChange, error) {
+	isUnknown := func(name string) bool { return custodians.NamesUnknownGroup(s, name) }
+	if c.UserURI == nil || !slices.ContainsFunc(*c.UserURI, isUnknown) {
+		return &c, nil
+	}
+	dated, err := objects.HoldCommand(s, hold, &objects.HoldChange{StartDate: c.StartDate, EndDate: c.EndDate})
+	if err != nil {
+		return nil, err
+	}
+	question := custodians.Question{Period: event.Period{Since: dated.Info.From, Until: dated.Info.To}}
+	var names []string
+	for _, name := range *c.UserURI {
+		if isUnknown(name) {
+			question.Names = append(question.Names, name)
+		} else {
+			names = append(names, name)
+		}
+	}
+	members, err := a.Resolver(s).Resolve(ctx, question)
+	if err != nil {
+		return nil, objects.InField("user_uri", err)
+	}
+	for _, member := range members.People {
+		names = append(names, member.Address())
+	}
+	for _, group := range members.Groups {
+		core.AddWarning(w, fmt.Sprintf("the group %q was removed, so the hold names the people who were in it "+
+			"during the hold's period: %d. If you extend the period, name the group again", group.Name, group.Members))
+	}
+	c.UserURI = &names
+	return &c, nil
 }
 
 // addFormerMembers adds to a command the people who were in the groups of its hold during the hold's period. A pool of
@@ -238,6 +280,7 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 		return err
 	}
 	if out.Messages > 0 {
+		core.WarnOfUnheldOriginals(w, r, a.Pool.State())
 		w.Header().Add(adminapi.WarningHeader, "the counts ignore reviews: messages that an open one needs go later")
 	}
 	for done := 0; len(cmds) > 0; {

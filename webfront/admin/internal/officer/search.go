@@ -164,6 +164,9 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if q.Text != "" && q.After == 0 {
+		core.AddWarnings(w, core.ForwardWarnings(d.State))
+	}
 	if err := core.WarnOfUnsearchedFiles(w, r, d, q, byOthers, texts); err != nil {
 		return err
 	}
