@@ -51,7 +51,8 @@ func (a *app) askForWholeHold(ctx context.Context, req *apiclient.Request) error
 	body, _ := req.Body.(map[string]any)
 	people, _ := body["user_uri"].([]string)
 	setsHold := req.Method == http.MethodPut && len(req.Path) == 2 && req.Path[0] == "holds"
-	if !setsHold || len(people) == 0 || body[objects.WithRoomsKey] != nil || body[objects.WithConversationsKey] == true {
+	choosesReach := body[objects.WithRoomsKey] != nil || body[objects.WithConversationsKey] == true
+	if !setsHold || len(people) == 0 || choosesReach {
 		return nil
 	}
 	var stored objects.Hold
