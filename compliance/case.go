@@ -40,17 +40,19 @@ type Case struct {
 	// Omission, unless nil, leaves out what would reveal more than the subject of the case.
 	Omission *omission.Omission
 
-	withheld *withholding
+	withheld       *withholding
+	administration *administration // once it is written; nil: it is selected
 
-	asked  Asked
-	later  map[batch]Later
-	newer  map[batch]Later               // by author
-	ends   map[batch]event.Offset        // the last event of each of later
-	end    event.Offset                  // with ByPosting: the last event of its time
-	read   event.Offset                  // up to which later and named are known
-	named  map[event.RoomID]event.Offset // the last event that has the name of a room
-	after  *chat.State                   // once it is written: the state after its last event
-	direct conversations
+	asked   Asked
+	later   map[batch]Later
+	newer   map[batch]Later               // by author
+	ends    map[batch]event.Offset        // the last event of each of later
+	end     event.Offset                  // with ByPosting: the last event of its time
+	read    event.Offset                  // up to which later and named are known
+	named   map[event.RoomID]event.Offset // the last event that has the name of a room
+	after   *chat.State                   // once it is written: the state after its last event
+	direct  conversations
+	annexed int // how many of newer the export has beside its events
 
 	received reception
 }
@@ -265,7 +267,22 @@ func (c *Case) GoByPosting(ctx context.Context, src Source, now *chat.State, las
 }
 
 // Corrected counts, in the same way, the messages that their authors corrected or withdrew after the period.
-func (c *Case) Corrected() Later { return c.sum(c.newer) }
+func (c *Case) Corrected() Later {
+	lacking := c.sum(c.newer)
+	if lacking.Messages -= c.annexed; lacking.Messages <= 0 {
+		return Later{}
+	}
+	return lacking
+}
+
+// NoteVersion takes a version that the export has although the case does not select it. Corrected does not count it.
+func (c *Case) NoteVersion(e *event.Envelope) {
+	m, _ := event.MessageOf(e)
+	since, until := c.asked.Since, c.asked.Until
+	if m.Replaces.Any() && m.Replaces.At >= since && m.Replaces.At <= until && m.At > until {
+		c.annexed++
+	}
+}
 
 func (c *Case) selects(k batch) bool {
 	byPeople := len(c.People) == 0 || slices.Contains(c.People, k.author) ||
@@ -389,7 +406,11 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	}
 	filter := c.scopeFilter()
 	if c.asked.WithoutAdministration {
-		filter.administration = &administration{people: filter.people, rooms: set(reading.writtenIn)}
+		c.administration = &administration{people: filter.people, rooms: set(reading.writtenIn)}
+		if len(c.Rooms) == 0 {
+			c.administration.firstMessages = map[event.RoomID]event.Offset{}
+		}
+		filter.administration = c.administration
 	}
 	filter.withheld, filter.omission, filter.sieve = c.withheld, c.Omission, culling.NewSieve(c.Plan)
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones

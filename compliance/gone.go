@@ -110,8 +110,14 @@ func (g *gone) redact(e *event.Envelope) event.Envelope {
 // its text if that was removed, even if this node has not erased it yet.
 func (c *Case) Redaction(ctx context.Context, src Source, size event.Offset,
 ) (func(*event.Envelope) event.Envelope, error) {
+	return c.RedactionFrom(ctx, src, c.asked.First, size)
+}
+
+// RedactionFrom is Redaction for the messages in the rooms of the case from the event first on.
+func (c *Case) RedactionFrom(ctx context.Context, src Source, first, size event.Offset,
+) (func(*event.Envelope) event.Envelope, error) {
 	inRooms := append(slices.Clip(removing), auditindex.Rooms(c.Rooms...))
-	r := reading{src: src, removals: c.asked.Index.Find(c.asked.First, size, inRooms)}
+	r := reading{src: src, removals: c.asked.Index.Find(first, size, inRooms)}
 	removed, err := r.gone(ctx, size)
 	return removed.redact, err
 }

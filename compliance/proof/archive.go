@@ -37,6 +37,10 @@ func (v *verifier) archive() error {
 	if err := v.checkGuestFile(want); err != nil {
 		return err
 	}
+	v.report.listsSearches = v.proof.Has(FeatureSearches)
+	if err := v.checkVersions(want); err != nil {
+		return err
+	}
 	if err := v.checkForwards(want); err != nil {
 		return err
 	}

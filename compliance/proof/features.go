@@ -8,6 +8,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/internal/export/forwarded"
+	"parley/internal/export/versions"
 )
 
 // Format is the format of every new proof. oldformats.go has those of earlier releases.
@@ -46,6 +47,8 @@ const (
 	FeatureSalts          Feature = "salts"
 	FeatureUnreplayed     Feature = "unreplayed_mails"
 	FeatureForwards       Feature = "forwards"
+	FeatureVersions       Feature = "versions"
+	FeatureSearches       Feature = "searches"
 	FeatureConcealed      Feature = "concealed_events"
 	featureTexts          Feature = "texts"
 	featureLinkedFiles    Feature = "linked_files"
@@ -94,6 +97,8 @@ var features = []featureRule{
 	{name: featureGroupsOfPeriod, kinds: exportKinds, usedBy: (*Proof).hasGroupsOfPeriod},
 	{name: featureCheckedAuthors, kinds: exportKinds, always: exportKinds},
 	{name: FeatureForwards, kinds: exportKinds, files: []string{forwarded.File}},
+	{name: FeatureVersions, kinds: exportKinds, files: []string{versions.File}},
+	{name: FeatureSearches, kinds: []Kind{KindSelection}, files: []string{FileSearches}},
 	exportFeature("guests", func(c *Case) bool { return len(c.Guests) > 0 }),
 	exportFeature("custodians", (*Case).hasCustodians),
 	exportFeature("received", (*Case).hasReceived),

@@ -47,36 +47,56 @@ func (v *verifier) checkForwards(want map[string]bool) error {
 
 // openOriginals decodes the originals, and returns an error unless they are in the signed audit log.
 func (v *verifier) openOriginals(annex *forwarded.Annex) error {
-	signed := v.report.Checkpoint
 	for _, original := range annex.Originals {
-		for i := range original.Versions {
-			version := &original.Versions[i]
-			if err := version.Open(); err != nil {
-				return err
-			}
-			if !version.Head.Salted {
-				v.report.forwards.vouched++
-				continue
-			}
-			leaf := int64(version.Event) - 1
-			err := tlog.CheckRecord(version.Inclusion, signed.Size, signed.Root, leaf, version.Head.RecordHash())
-			if err != nil {
-				return fmt.Errorf("event %d is not in the audit log that the pool signed: %w", version.Event, err)
-			}
+		vouched, err := v.openVersions(original.Versions)
+		if err != nil {
+			return err
 		}
+		v.report.forwards.vouched += vouched
 	}
 	return nil
 }
 
-// checkFilesOfOriginals compares the shared files that only the originals link to. seen is as for content.
-func (v *verifier) checkFilesOfOriginals(seen map[string]bool) error {
-	for i := 0; v.forwards != nil && i < len(v.forwards.Files); i++ {
-		f := &v.forwards.Files[i]
-		file := upload{FileUploaded: &event.FileUploaded{File: f.File, Extension: f.Extension, SHA256: f.SHA256},
-			by: "a forwarded message links to"}
-		if err := v.content(file, &v.deliveries[0], seen); err != nil {
+// openVersions is openOriginals for the versions of one message. It counts those without a path to the signed root.
+func (v *verifier) openVersions(versions []forwarded.Version) (vouched int, err error) {
+	signed := v.report.Checkpoint
+	for i := range versions {
+		version := &versions[i]
+		if err := version.Open(); err != nil {
+			return 0, err
+		}
+		if !version.Head.Salted {
+			vouched++
+			continue
+		}
+		leaf := int64(version.Event) - 1
+		err := tlog.CheckRecord(version.Inclusion, signed.Size, signed.Root, leaf, version.Head.RecordHash())
+		if err != nil {
+			return 0, fmt.Errorf("event %d is not in the audit log that the pool signed: %w", version.Event, err)
+		}
+	}
+	return vouched, nil
+}
+
+// checkFilesOfAnnexes compares the shared files that only originals and further versions link to. seen is as for
+// content.
+func (v *verifier) checkFilesOfAnnexes(seen map[string]bool) error {
+	check := func(files []forwarded.SharedFile, by string) error {
+		for _, f := range files {
+			uploaded := &event.FileUploaded{File: f.File, Extension: f.Extension, SHA256: f.SHA256}
+			if err := v.content(upload{FileUploaded: uploaded, by: by}, &v.deliveries[0], seen); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if v.forwards != nil {
+		if err := check(v.forwards.Files, "a forwarded message links to"); err != nil {
 			return err
 		}
+	}
+	if v.further != nil {
+		return check(v.further.Files, "another version of a message links to")
 	}
 	return nil
 }

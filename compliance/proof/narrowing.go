@@ -7,6 +7,9 @@ import (
 	"parley/log/event"
 )
 
+// FileSearches lists the searches that an export leaves out because they name other rooms.
+const FileSearches = "searches.csv"
+
 // Narrowing has the fields of a case that select less than its rooms, people and period do.
 type Narrowing struct {
 	// FromEvent says that the case begins with the event First, although its period begins earlier.
@@ -15,8 +18,8 @@ type Narrowing struct {
 	RoomRanges []ReceivedRoom `json:"room_ranges,omitempty"`
 	// ByAuthor says that an imported message is not selected because one of the people imported it.
 	ByAuthor bool `json:"by_author,omitempty"`
-	// WithoutAdministration says that a selection can lack what its people did as administrators, the events of
-	// information barriers, and purges.
+	// WithoutAdministration says that a selection can lack what its people did as administrators, their searches and
+	// read markers, the events of information barriers, and purges.
 	WithoutAdministration bool `json:"without_administration,omitempty"`
 }
 
@@ -47,6 +50,9 @@ func (n *Narrowing) mayOmitAct(kind event.Kind) bool {
 	if kind == event.KindMessageImported {
 		return n.ByAuthor
 	}
+	if kind == event.KindMessageSearched || kind == event.KindReadMarkersMoved { // they list rooms wholesale
+		return n.WithoutAdministration
+	}
 	traits := kind.Traits()
 	return n.WithoutAdministration && traits.Writes == event.No && traits.CausedBy != event.ByUser
 }
@@ -68,6 +74,9 @@ func (r *Report) narrowingSentences() (out sentences) {
 	out.addIf(c.ByAuthor, "Imported messages count for their authors, and not for whoever imported them.")
 	out.addIf(c.WithoutAdministration && len(c.People) > 0, "What these people did as administrators or managers of "+
 		"rooms was not selected, unless it concerns only themselves or the rooms of their messages.")
+	out.addIf(c.WithoutAdministration && len(c.People) > 0, "Their searches and read markers were not selected if "+
+		"they name other rooms.")
+	out.addIf(r.listsSearches, "The words of those searches are in "+FileSearches+".")
 	out.addIf(c.WithoutAdministration, "Records of information barriers, and of old purges that name a legal hold, "+
 		"were not selected, whether or not there are any.")
 	out.addIf(len(c.Rooms) > 0 && !c.WithoutMatches, "Blocked texts were not selected, whether or not there are "+

@@ -130,6 +130,7 @@ func (v *verifier) beside() error {
 func (v *verifier) draw(put func(name string, b []byte) error, share func(name string, f upload) error) error {
 	p, r := v.paging, v.report
 	p.SetForwards(v.forwards)
+	p.SetVersions(v.further)
 	for _, f := range p.shared {
 		if err := share(p.Share(f.FileUploaded), f); err != nil {
 			return err

@@ -78,7 +78,9 @@ type Report struct {
 
 	needs07 needs07
 
-	forwards forwardCounts
+	forwards      forwardCounts
+	withVersions  int // messages with further texts
+	listsSearches bool
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

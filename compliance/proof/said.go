@@ -18,6 +18,7 @@ import (
 	"parley/internal/export/culling"
 	"parley/internal/export/guestlist"
 	"parley/internal/export/verdict"
+	"parley/internal/export/versions"
 	"parley/log/event"
 )
 
@@ -175,7 +176,7 @@ func (v *verifier) said() (err error) {
 	if err := v.links(c.shared); err != nil {
 		return err
 	}
-	if err := v.checkFilesOfOriginals(c.shared.seen); err != nil {
+	if err := v.checkFilesOfAnnexes(c.shared.seen); err != nil {
 		return err
 	}
 	return v.unshared(c.shared.seen)
@@ -405,7 +406,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		if err := c.share(e, c.files, d, c.shared); err != nil {
 			return err
 		}
-		c.report.Said.ofCase(c.proof, e, c.received[e.Room].Has(e.Offset))
+		c.report.Said.ofCase(c.proof, e, c.received[e.Room].Has(e.Offset), c.further)
 		if c.paging != nil {
 			entries = c.files.Entries(e)
 			c.paging.Learn(e, entries)
@@ -555,7 +556,7 @@ func (c *comparison) erased(e *event.Head, d *delivery) (lost bool, err error) {
 }
 
 // ofCase counts what a reader of a case should know about a selected event.
-func (s *Said) ofCase(p *Proof, e *event.Head, received bool) {
+func (s *Said) ofCase(p *Proof, e *event.Head, received bool, further *versions.Index) {
 	c := p.Case
 	if c == nil {
 		return
@@ -573,7 +574,8 @@ func (s *Said) ofCase(p *Proof, e *event.Head, received bool) {
 			s.Others++
 		}
 	}
-	if ok && (m.Importer == "" || c.ByPosting) && m.Replaces.Any() && m.Replaces.At < c.Since {
+	lacksReplaced := m.Replaces.Any() && m.Replaces.At < c.Since && !further.HasVersion(m.Replaces.Offset)
+	if ok && (m.Importer == "" || c.ByPosting) && lacksReplaced {
 		s.Earlier++
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"parley/internal/export/culling"
 	"parley/internal/export/forwarded"
 	"parley/internal/export/verdict"
+	"parley/internal/export/versions"
 	"parley/internal/text/plain"
 )
 
@@ -26,6 +27,12 @@ func (r *Report) exportVerdict() verdict.Verdict {
 		vouched = append(vouched, "That the originals of forwards have all their versions, and their names and files.")
 		vouched.count(r.forwards.vouched, "Originals of forwards from before parley 0.3")
 	}
+	if r.withVersions > 0 {
+		v.Selection = append(v.Selection, fmt.Sprintf("Messages with further versions or replacement texts in %s: %d.",
+			versions.FileCSV, r.withVersions))
+		vouched = append(vouched, "The replacement texts in "+versions.FileCSV+", and that no version is missing there.")
+	}
+	vouched.addIf(r.listsSearches, "The searches in "+FileSearches+".")
 	vouched.addIf(r.Said.Listed > 0, "That the listed messages lack the terms.")
 	vouched.addIf(r.Said.WithheldMessages > 0, "Who received the withheld messages, and why they are withheld.")
 	vouched.addIf(r.vouchesForErasures, "Who erased messages, when, and whether that was routine expiry.")

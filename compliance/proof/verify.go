@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/export/forwarded"
 	"parley/internal/export/verdict"
+	"parley/internal/export/versions"
 	"parley/log/event"
 )
 
@@ -86,6 +87,7 @@ type verifier struct {
 	unreplayed map[event.Offset]*Unreplayed // the deliveries that the proof lacks, by their first events
 
 	forwards *forwarded.Index // nil: the export has none
+	further  *versions.Index  // likewise
 
 	rotations *Keys // nil: the pool has its first key
 	chain     chain

@@ -59,7 +59,7 @@ const (
 	verifier      set = "cmd/parley-verify compliance/proof/... internal/export/proofcheck internal/export/pagecheck"
 	verifierParts     = base + ` compliance/proof/... internal/rules/effect internal/export/regroup
 		internal/export/verdict internal/export/culling internal/export/mentioned internal/export/proofcheck
-		internal/export/guestlist internal/export/forwarded internal/version`
+		internal/export/guestlist internal/export/forwarded internal/export/versions internal/version`
 	caseRules     = "internal/export/culling internal/export/omission"
 	adapters  set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
 		-compliance/retention`

@@ -16,11 +16,13 @@ import (
 const (
 	discreetOracle = "discreet exports"
 	namesOtherRoom = "a default export names a room outside its subject"
+	listsOtherRoom = "a search or read marker adds a room to a default export"
 	poolAddress    = "sip:parley@" + pooltest.Domain
 )
 
 var (
 	principalPattern = regexp.MustCompile(`sip:([\w.-]+@[a-z]+\.test)`)
+	listsRooms       = regexp.MustCompile(`"kind":"(message_searched|read_markers_moved)"`)
 	// confidential matches the names and terms that the operations give to holds, policies and barriers.
 	confidential = regexp.MustCompile(`\bhold\d+\b|a lawsuit|\bGifts\b|\bDeals\b|` + policyTerm)
 )
@@ -60,6 +62,9 @@ func searchDefaultExports(w *world, complain complaint) {
 			wider[query] = query
 		}
 		allowed := subject.linesIn(w, log) + w.messagesAndRecipients(wider[query])
+		if len(subject.Case.Rooms) == 0 {
+			w.checkListsOfRooms(query, wider[query], complain)
+		}
 		exported := pooltest.Decoded(w.t, export.Text)
 		for _, r := range w.rooms {
 			isNamed := strings.Contains(exported, r.id) || !r.direct && strings.Contains(exported, r.key)
@@ -78,6 +83,23 @@ func searchDefaultExports(w *world, complain complaint) {
 		}
 		if name := confidential.FindString(exported); name != "" {
 			complain("a default export names a policy, hold or barrier", "%s as %s has %q", query, format, name)
+		}
+	}
+}
+
+// checkListsOfRooms checks that the searches and read markers in an export of people name only the rooms of its
+// messages, which are all in the export wider.
+func (w *world) checkListsOfRooms(query, wider string, complain complaint) {
+	recordsOf := func(selection string) string {
+		return pooltest.ZipContents(w.t, w.officer().Must("GET /case/zip?format=jsonl&%s", selection).Text, ".jsonl")
+	}
+	isWritten := func(kind event.KindTraits, _, _ string) bool { return kind.Writes == event.Yes }
+	written := w.linesOf(recordsOf("withhold_marked=false&"+wider), isWritten)
+	for line := range strings.Lines(recordsOf(query)) {
+		for _, r := range w.rooms {
+			if listsRooms.MatchString(line) && strings.Contains(line, r.id) && !strings.Contains(written, r.id) {
+				complain(listsOtherRoom, "%s names %s in %s", query, r, line)
+			}
 		}
 	}
 }

@@ -186,7 +186,10 @@ func (a *app) caseExportCmd() *cobra.Command {
 			a.Say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,
 				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-imported")}))
 		}
-		if l := w.Newer; l != nil {
+		if l := w.Newer; l != nil && cmd.Flags().Changed("hold") { // no export of the hold goes beyond its period
+			a.Say("NOTE: the export lacks %d later corrections or withdrawals. To get them, export their people or "+
+				"rooms with --since %s --until %s in the place of --hold", l.Messages, l.First, l.Last)
+		} else if l != nil {
 			a.Say("NOTE: %d messages of this export were corrected or withdrawn by their authors later. "+
 				"This command gets that, with what else was done in that time:\n%s", l.Messages,
 				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-corrected")}))

@@ -82,6 +82,13 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err != nil {
 		return lacks, err
 	}
+	if q.Hold != nil {
+		limits, err := messages.widenForVersions(ctx, messages.originals.widen(c.Limits()))
+		if err != nil {
+			return lacks, err
+		}
+		q.SetLimits(limits)
+	}
 	if chosen.Plan != nil {
 		c.LeaveOutMatches()
 	}
@@ -100,7 +107,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
 	out.Files, out.Index, out.Plan, c.Spool = p.Shared, index, chosen.Plan, p.Spool
-	out.Originals = messages.originals
+	out.Originals, out.WithVersions, out.Withholds = messages.originals, q.Hold != nil, chosen.Withholds
 	for _, group := range q.Groups {
 		out.Groups = append(out.Groups, proof.CaseGroup(group))
 	}

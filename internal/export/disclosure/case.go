@@ -22,6 +22,7 @@ import (
 	"parley/internal/export/mentioned"
 	"parley/internal/export/rsmf"
 	"parley/internal/export/verdict"
+	"parley/internal/export/versions"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -43,6 +44,10 @@ type Case struct {
 	EarlierOwners []proof.EarlierOwner
 	// Originals has the messages to show with a version of a forward, by the offset of that version.
 	Originals map[event.Offset][]event.Original
+	// WithVersions adds the versions of the produced messages that the case does not select.
+	WithVersions bool
+	// Withholds, unless nil, reports whether the case would withhold a message if it selected it.
+	Withholds func(*event.Envelope) (bool, error)
 
 	// Index lets a case of only the selected events prove that they are all. Its marker is after Last, and the
 	// checkpoint has its commit. Other cases need none.
@@ -148,6 +153,8 @@ type writing struct {
 	mentioned mentioned.Names
 	annex     forwarded.Annex
 	hasLinks  map[event.Offset]bool // the messages in annex.Links
+	produced  producedMessages
+	versions  versions.Annex
 
 	guests       guestlist.List
 	activeGuests guestlist.List // who have caused selected events other than messages
@@ -170,6 +177,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 			Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
 	w.copied, w.hasLinks = map[event.FileID]bool{}, map[event.Offset]bool{}
+	w.produced = newProducedMessages()
 	w.about.WithoutMatches, w.about.Narrowing = asked.WithoutMatches, narrowingOf(&asked)
 	w.withoutQueries = asked.WithoutAdministration
 	w.labels = contents.Labels{IsCase: true, WithoutMatches: asked.WithoutMatches, HasPeople: len(c.People) > 0}
@@ -205,6 +213,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	}
 	if err == nil {
 		err = w.writeForwards(ctx, made)
+	}
+	if err == nil {
+		err = errors.Join(w.writeVersions(made), w.writeSearches(made))
 	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()
@@ -274,7 +285,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 			return nil, err
 		}
 	}
-	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
+	need, err := w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
 		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
 			f := w.file(name)
@@ -299,6 +310,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		addMentions(&w.mentioned, cut.State, &e)
 		w.learnLinks(&e)
+		w.learnProduced(&e)
 		w.learnGuests(cut, &e)
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
@@ -313,6 +325,10 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return visit(cut, &e)
 	})
+	if err != nil {
+		return nil, err
+	}
+	return need, w.findFurtherTexts(ctx)
 }
 
 // rsmfAdapter returns an adapter whose files leave at once, because its one part has the whole case.

@@ -97,7 +97,7 @@ func (w *writing) addOriginal(original *event.Original, tree tlog.HashReader) er
 			return err
 		}
 		w.learnLinks(&version.Head.Envelope)
-		if err := w.shareFilesOf(&version.Head.Envelope); err != nil {
+		if err := w.shareFilesOf(&version.Head.Envelope, &w.annex.Files); err != nil {
 			return err
 		}
 		out.Versions = append(out.Versions, version)
@@ -129,9 +129,9 @@ func (w *writing) versionOf(posting event.Posting, tree tlog.HashReader) (forwar
 	return v, err
 }
 
-// shareFilesOf writes the files of an original that the export does not have yet. They are files of their own in every
-// format.
-func (w *writing) shareFilesOf(original *event.Envelope) error {
+// shareFilesOf writes the files of a message in an annex that the export does not have yet, and adds them to a list.
+// They are files of their own in every format.
+func (w *writing) shareFilesOf(original *event.Envelope, list *[]forwarded.SharedFile) error {
 	if w.about.Options["files"] == "false" {
 		return nil
 	}
@@ -149,8 +149,7 @@ func (w *writing) shareFilesOf(original *event.Envelope) error {
 			return err
 		}
 		if removed == 0 {
-			w.annex.Files = append(w.annex.Files,
-				forwarded.SharedFile{File: id, Extension: f.Extension, SHA256: f.SHA256})
+			*list = append(*list, forwarded.SharedFile{File: id, Extension: f.Extension, SHA256: f.SHA256})
 		}
 	}
 	return nil

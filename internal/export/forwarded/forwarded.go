@@ -177,9 +177,9 @@ func (x *Index) CSV(guard func(string) string) []byte {
 		for i := range original.Versions {
 			v := &original.Versions[i]
 			m := v.Message()
-			write(forward(stateOf(&m), string(link.ToRoom), fmt.Sprint(m.ID), number(v.Event),
+			write(forward(StateOf(&m), string(link.ToRoom), fmt.Sprint(m.ID), number(v.Event),
 				guard(original.RoomName), m.At.UTC().Format(time.DateTime), guard(m.By.Address()),
-				guard(v.AuthorName), guard(m.Title), guard(m.Text), guard(fileNames(&m))))
+				guard(v.AuthorName), guard(m.Title), guard(m.Text), guard(FileNames(&m))))
 		}
 	}
 	w.Flush()
@@ -188,7 +188,8 @@ func (x *Index) CSV(guard func(string) string) []byte {
 
 func number(offset event.Offset) string { return fmt.Sprint(uint64(offset)) }
 
-func stateOf(m *event.ChatMessage) string {
+// StateOf returns the word for a version in a list.
+func StateOf(m *event.ChatMessage) string {
 	switch {
 	case m.Replaces.Withdrawn:
 		return "deleted by its author"
@@ -198,7 +199,8 @@ func stateOf(m *event.ChatMessage) string {
 	return "posted"
 }
 
-func fileNames(m *event.ChatMessage) string {
+// FileNames returns the names of a version's files for a list.
+func FileNames(m *event.ChatMessage) string {
 	var names []string
 	for _, link := range m.Links {
 		if link.Kind == event.LinkFile {

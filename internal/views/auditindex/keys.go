@@ -243,8 +243,11 @@ func MayMention(addresses ...event.Principal) Any {
 // Replies holds for the messages that answer another message.
 func Replies() Any { return Any{{tagReplies, tagReplies}} }
 
+// Corrections holds for the messages that replace another message.
+func Corrections() Any { return Any{{tagCorrections, tagCorrections}} }
+
 // RepliesAndCorrections holds for the messages that answer or replace another message.
-func RepliesAndCorrections() Any { return append(Replies(), keys{tagCorrections, tagCorrections}) }
+func RepliesAndCorrections() Any { return append(Replies(), Corrections()...) }
 
 // Reactors holds for the imported messages that have a reaction of one of some people.
 func Reactors(list ...event.Principal) Any {

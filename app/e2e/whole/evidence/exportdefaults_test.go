@@ -6,11 +6,14 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
+	"parley/internal/export/versions"
 	"parley/log/event"
 )
 
@@ -181,4 +184,92 @@ func TestDefaultExportOmitsAdministration(t *testing.T) {
 	checkContains(t, "the refusal", swallowed.Stderr, "--purpose has no value")
 	blocked := r.provenExport("room=Desk&without_policy_matches=false")
 	checkContains(t, "the export of a room with matches", blocked, "Blocked texts were not selected")
+}
+
+// openRoom creates a room that everybody can read, and returns its id.
+func (r *textRoom) openRoom(name string) string {
+	created := r.officer.Must(`POST /rooms {"name":%q,"category":"Texts","privacy":"open"}`, name)
+	return pooltest.Decode[struct{ ID string }](r.t, created).ID
+}
+
+func TestSearchAddsNoRoomToAnExport(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	id := r.post(r.bob, "zqfound")
+	r.asAlice("GET /messages?text=zqdeskonly&room=%s", r.id)
+	open := r.openRoom("zqopen")
+	empty := r.officer.Must(`POST /rooms {"name":"zqempty","category":"Texts","members":{"set":["alice"]}}`)
+	others := " -zqopen -zqempty -" + open + " -" + pooltest.Decode[struct{ ID string }](t, empty).ID
+	r.asAlice("GET /messages?text=zqsought")
+	r.asAlice("GET /messages?text=zqerased")
+	erased := r.pool.Head()
+	r.pool.MustRun("message", "erase-search", "--offset", fmt.Sprint(erased), "--reason", "asked", "--force")
+	for query, words := range map[string]string{
+		"format=csv":                    "zqdeskonly zqsought",
+		"format=jsonl&with_rooms=false": "zqdeskonly zqsought",
+		"format=rsmf":                   "zqsought",
+		"filter=zqfound":                "-zqsought",
+		fmt.Sprintf("withhold_message=Desk/%d=advice", id): "-zqsought",
+	} {
+		exported, _ := r.verifiedExport("user=alice&" + query)
+		checkWords(t, query, exported, words+" -zqerased"+others)
+	}
+	list := pooltest.ZipContents(t, r.officer.Must("GET /case/zip?user=alice").Text, proof.FileSearches)
+	checkWords(t, proof.FileSearches, list, "alice@ zqsought,,false ,,true -zqdeskonly")
+}
+
+func TestExportHasTheTextsThatReplacedItsMessages(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	own := r.post(r.alice, "zqregretted")
+	r.post(r.bob, "zqregretted")
+	r.post(r.alice, "zqplain")
+	r.officer.Must(`POST %s/messages/remove?reason=x {"filter":"zqregretted","replace_message":"zqinstead"}`, r.path)
+	r.officer.Must(`PUT /holds/Heron {"user_uri":["alice"]}`)
+	for query, words := range map[string]string{
+		"user=alice&format=rsmf":                                       "zqinstead",
+		"user=alice&selected_only=false":                               "zqinstead",
+		"user=alice&with_rooms=false":                                  "zqinstead -bob@",
+		"hold=Heron":                                                   "zqinstead",
+		"user=alice&filter=zqinstead":                                  "zqinstead",
+		"user=alice&filter=zqplain&around=0":                           "-zqinstead",
+		fmt.Sprintf("user=alice&withhold_message=Desk/%d=advice", own): "-zqinstead",
+	} {
+		zipped := r.officer.Must("GET /case/zip?%s", query).Text
+		r.verifiedExport(query)
+		shown := pooltest.ZipContents(t, zipped, versions.FileCSV)
+		checkWords(t, query, shown, words+" -zqregretted")
+	}
+	pages := pooltest.ZipContents(t, r.officer.Must("GET /case/zip?user=alice").Text, ".html")
+	checkContains(t, "the pages", pages, "Replacement by", "zqinstead")
+}
+
+func TestExportOfAHoldHasEveryVersion(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	edit := func(path string, id uint64, text, files string) {
+		r.as(r.bob, `PUT %s/posts/%d {"key":%q,"text":%q,"files":[%s]}`, path, id, text, text, files)
+	}
+	open := "/rooms/" + r.openRoom("Open")
+	r.as(r.bob, `POST %s/posts {"key":"1","text":"zqfirst"}`, open)
+	edit(open, 1, "zqsecond", "")
+	r.asAlice("GET %s/posts?ids=1", open)
+	id := r.post(r.bob, "zqinperiod")
+	until := r.pool.Now().Format(time.RFC3339Nano)
+	edit(r.path, id, "zqlater", "")
+	edit(r.path, r.post(r.bob, "zqoutside"), "zqoutsidetoo", "")
+	r.officer.Must(`PUT /holds/Heron {"user_uri":["alice"],"end_date":%q}`, until)
+	for _, query := range []string{"hold=Heron", "hold=Heron&format=rsmf", "hold=Heron&selected_only=false"} {
+		exported, _ := r.verifiedExport(query)
+		checkWords(t, query, exported, "zqfirst zqsecond zqinperiod zqlater -zqoutside")
+		if strings.Contains(exported, "not included") {
+			t.Errorf("%s names a gap", query)
+		}
+	}
+	pages := pooltest.ZipContents(t, r.officer.Must("GET /case/zip?hold=Heron").Text, ".html")
+	checkContains(t, "the pages", pages, "Earlier version", "zqfirst", "Later version", "zqlater")
+
+	r.officer.Must(`POST /holds/Heron/marks {"room":"Desk","message_id":%d,"mark":"withhold","reason":"advice"}`, id)
+	exported, _ := r.verifiedExport("hold=Heron")
+	checkWords(t, "the export after the mark", exported, "zqfirst -zqinperiod -zqlater")
 }

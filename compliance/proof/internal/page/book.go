@@ -16,6 +16,7 @@ import (
 	"parley/compliance/proof/contents"
 	"parley/internal/export/forwarded"
 	"parley/internal/export/mentioned"
+	"parley/internal/export/versions"
 	"parley/log/event"
 )
 
@@ -56,6 +57,7 @@ type Book struct {
 	held     int
 	omitted  map[roomKey]*omissions
 	forwards *forwarded.Index // may be nil
+	versions *versions.Index  // may be nil
 
 	format     string
 	authors    []event.Tenures           // of Format2

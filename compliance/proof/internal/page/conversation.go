@@ -97,7 +97,8 @@ func (b *Book) entry(s *sheet, r *room, x *entry) {
 		class += " old"
 	}
 	s.line(`<div class="%s" id="m%d">%s<div><p>%s%s <small>message %d · event %d</small></p>%s</div></div>`,
-		class, m.ID, at, who, b.tags(r, x), m.ID, x.offset, b.body(x, b.Mentioned)+b.originals(x.offset))
+		class, m.ID, at, who, b.tags(r, x), m.ID, x.offset,
+		b.body(x, b.Mentioned)+b.furtherTexts(x.offset)+b.originals(x.offset))
 }
 
 // deeds has words for the acts. Any other is shown by its name in the records.
@@ -155,6 +156,8 @@ func (b *Book) tags(r *room, x *entry) (out html) {
 		}
 	}
 	switch old := m.Replaces; {
+	case b.versions.HasVersion(old.Offset):
+		tag("", markup("Replaces message %d, which is among its versions", old.MessageID))
 	case old.Withdrawn:
 		tag(" warn", "Withdraws "+b.refer(r, old.MessageID, m.ID))
 	case old.Any():

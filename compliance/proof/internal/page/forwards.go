@@ -16,12 +16,17 @@ const maxOriginals = 20
 func (b *Book) SetForwards(forwards *forwarded.Index) {
 	b.forwards = forwards
 	for i := 0; forwards != nil && i < len(forwards.Originals); i++ {
-		for _, version := range forwards.Originals[i].Versions {
-			files := contents.Linked(&version.Head.Envelope)
-			for _, link := range version.Message().Links {
-				if link.Kind == event.LinkFile {
-					b.names[files[0]], files = cmp.Or(b.names[files[0]], link.Name), files[1:]
-				}
+		b.nameFilesOf(forwards.Originals[i].Versions)
+	}
+}
+
+// nameFilesOf gives the files of some versions their names, unless they have one.
+func (b *Book) nameFilesOf(versions []forwarded.Version) {
+	for _, version := range versions {
+		files := contents.Linked(&version.Head.Envelope)
+		for _, link := range version.Message().Links {
+			if link.Kind == event.LinkFile {
+				b.names[files[0]], files = cmp.Or(b.names[files[0]], link.Name), files[1:]
 			}
 		}
 	}
