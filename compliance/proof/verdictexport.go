@@ -30,7 +30,8 @@ func (r *Report) exportVerdict() verdict.Verdict {
 	if r.withVersions > 0 {
 		v.Selection = append(v.Selection, fmt.Sprintf("Messages with further versions or replacement texts in %s: %d.",
 			versions.FileCSV, r.withVersions))
-		vouched = append(vouched, "The replacement texts in "+versions.FileCSV+", and that no version is missing there.")
+		vouched = append(vouched,
+			"The replacement texts in "+versions.FileCSV+", and that no version is missing there.")
 	}
 	vouched.addIf(r.listsSearches, "The searches in "+FileSearches+".")
 	vouched.addIf(r.Said.Listed > 0, "That the listed messages lack the terms.")

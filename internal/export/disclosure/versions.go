@@ -83,7 +83,8 @@ type editedMessage struct {
 // editedMessages returns the messages that were corrected or withdrawn in the rooms with produced messages.
 func (w *writing) editedMessages(ctx context.Context) (all []*editedMessage, err error) {
 	byVersion := map[event.Offset]*editedMessage{}
-	inRooms := auditindex.All{auditindex.Corrections(), auditindex.Rooms(slices.Collect(maps.Keys(w.produced.rooms))...)}
+	rooms := auditindex.Rooms(slices.Collect(maps.Keys(w.produced.rooms))...)
+	inRooms := auditindex.All{auditindex.Corrections(), rooms}
 	err = w.index.Find(1, event.Offset(w.Size), inRooms).Skim(ctx, w.Log, func(e *event.Envelope) error {
 		m, _ := event.MessageOf(e)
 		if m.Replaces.Offset == 0 || !w.produced.rooms[e.Room] {
@@ -116,7 +117,8 @@ func (w *writing) findVersions(ctx context.Context, entryOf entryFinder) error {
 		return found
 	}
 	first := event.Offset(w.Size)
-	edited = slices.DeleteFunc(edited, func(m *editedMessage) bool { return !slices.ContainsFunc(m.versions, isProduced) })
+	isOutside := func(m *editedMessage) bool { return !slices.ContainsFunc(m.versions, isProduced) }
+	edited = slices.DeleteFunc(edited, isOutside)
 	for _, message := range edited {
 		first = min(first, message.versions[0].Offset)
 	}
