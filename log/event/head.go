@@ -62,6 +62,9 @@ func (e *Envelope) RecordHash() [sha256.Size]byte {
 // Open reads the body of the event, which must have the hash that the event names. It must be called only once.
 // A flagged post gets its terms only if OpenLabel was called before.
 func (h *Head) Open(body []byte) error {
+	if h.Salted {
+		h.BodySalt = saltOf(body)
+	}
 	return h.open(body, h.BodyHash, func(c *wire.Coder) error { return readBody(c, body, h.sealedMatches, h.Event) })
 }
 
