@@ -130,6 +130,7 @@ func TestRollingUpgrade(t *testing.T) {
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
 		p.findFeatures(old, "upgraded", node)
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
+		since = strings.ReplaceAll(since, rebuildsMessageIndex(node), "")
 		for _, trouble := range []string{"damaged", "rebuil", "newer version", "foreign", "quarantine"} {
 			if strings.Contains(since, trouble) {
 				t.Errorf("back on the previous release, %s logs %q:\n%s", node, trouble, since)
@@ -258,4 +259,9 @@ func (p *drillPool) serverLogs() map[string]string {
 		logs[node] = text(p.t, filepath.Join(p.dir, node+".err"))
 	}
 	return logs
+}
+
+// rebuildsMessageIndex returns what a node logs because the two releases index other words of a message.
+func rebuildsMessageIndex(node string) string {
+	return fmt.Sprintf(`is rebuilt","node":%q,"index":"messages"`, node)
 }

@@ -26,7 +26,7 @@ post "$deals" 'counsel advises to wait'
 post "$deals" 'lunch at noon'
 share "$deals" falcon.txt 'the price of falcon is 17'
 sign_in yan
-post "$deals" 'noted'
+post "$deals" "noted: https://chat.test/#$deals/4 https://chat.test/#$deals/99"
 p supervision rm Desk --force
 until [[ $(p log dump --json --kind review_period_closed) = *'"final":true'* ]]; do sleep 0.2; done
 item=$(p review list --supervision Desk --json | jq -r .item)
@@ -38,10 +38,10 @@ p feed prove --feed archive --out feed
 (cd feed && python3 -m zipfile -c ../proofs/feed.zip ./*)
 p case export --room Deals --selected-only=false --filter falcon --around 0 --withhold-message 'Deals/2=Privileged' \
 	--out proofs/export.zip
-p case export --group Banking --selected-only --format rsmf --out proofs/selection.zip
+p message rm Deals --id 3 --replace-message 'ask the desk' --force
+p case export --group Banking --format rsmf --out proofs/selection.zip
 p wall prove Deals --all-events --out proofs/barrier.zip
-p wall prove Deals --since "$(p log dump --json --kind supervision_set | jq -rs '.[0].at')" \
-	--out proofs/short_barrier.zip
+p wall prove Deals --out proofs/short_barrier.zip
 p supervision prove Desk --out proofs/supervision.zip
 stop_node
 mkdir -p "$2"
