@@ -41,6 +41,7 @@ func (l *ledger) addUpload(r *receipts.Row) {
 	if known := l.uploads[name]; known == nil || !bytes.Equal(known.sum, r.SHA256) { // an import can repeat a file
 		l.uploads[name] = &knownFile{name: name, sum: r.SHA256}
 	}
+	l.uploads[name].uploadedAt = r.Offset
 	l.undelivered = append(l.undelivered, upload{r.Offset, name, r.Room, r.Category})
 }
 

@@ -35,6 +35,8 @@ type knownFile struct {
 	expanded bool // it is a list, and the ledger has its files
 
 	copies []string // of the file that a receipt names: the shared files that its delivery has copied
+
+	uploadedAt event.Offset // of a shared file
 }
 
 func (f *knownFile) fault(what, dir string) Fault {
@@ -62,6 +64,9 @@ type ledger struct {
 	cut          Range    // the last one, which may not be delivered yet
 	cutElsewhere bool     // that cut may have gone to another kind of target
 
+	cutBy       event.NodeID           // the node that began the last cut
+	interrupted map[Range]event.NodeID // the earlier cuts that the node which began them has not finished
+
 	settings    receipts.Row                  // the last feed_set
 	cutSettings receipts.Row                  // the last feed_set before the last cut
 	undelivered []upload                      // after the last receipt, in their order
@@ -73,8 +78,8 @@ type ledger struct {
 
 func newLedger(list *receipts.Receipts, feed string) ledger {
 	return ledger{receipts: list, feed: feed, next: 1, others: map[string]bool{},
-		removedAt: map[event.FileID]event.Offset{},
-		files:     map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
+		removedAt: map[event.FileID]event.Offset{}, interrupted: map[Range]event.NodeID{},
+		files: map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
 }
 
 // follow reads the new receipts, and forgets the retired ones.
@@ -109,6 +114,10 @@ func (l *ledger) add(r *receipts.Row) {
 			l.removedAt[id] = r.Offset
 		}
 	case event.KindFeedCut:
+		if l.isOpen(l.cut) {
+			l.interrupted[l.cut] = l.cutBy
+		}
+		l.cutBy = nodeOf(r)
 		l.cut, l.cutElsewhere, l.cutSettings = Range{r.First, r.Last}, l.elsewhere, l.settings
 	case event.KindFeedSet:
 		l.settings = *r
@@ -123,7 +132,18 @@ func (l *ledger) add(r *receipts.Row) {
 	}
 }
 
+// isOpen reports whether some events are those of a delivery that has begun, and has no receipt yet.
+func (l *ledger) isOpen(events Range) bool { return events == l.cut && events.First > l.last }
+
+func nodeOf(r *receipts.Row) event.NodeID {
+	return event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
+}
+
 func (l *ledger) addReceipt(r *receipts.Row) {
+	by := nodeOf(r)
+	if by != l.cutBy {
+		l.interrupted[l.cut] = l.cutBy
+	}
 	l.last = r.Last
 	copies, removed := l.takeCopies(r)
 	if r.Name != "" {
@@ -133,7 +153,6 @@ func (l *ledger) addReceipt(r *receipts.Row) {
 	if r.Last <= l.retired || r.Name == "" && len(copies)+len(removed) == 0 {
 		return
 	}
-	by := event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
 	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256, copies: copies}
 	f.expected = !l.cutElsewhere
 	if l.onDelivery != nil {

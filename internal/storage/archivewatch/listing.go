@@ -24,6 +24,8 @@ type listing struct {
 	copies    []string // of shared files, with their subdirectory
 	timelines []uint64 // that the mark names
 	err       error    // of an earlier directory, which matters only if files are missing
+
+	neighbours map[string]*neighbour // by feed; see neighbourIn
 }
 
 // listDirectories lists the present directory, and the earlier ones that still exist.

@@ -24,10 +24,11 @@ var systemDirs = []string{
 	"System Volume Information",
 }
 
-// passingFile matches the temporary files of nodes, and what file servers make of files that are removed while open.
-var passingFile = regexp.MustCompile(`^\.(.*\.tmp|(nfs|_*smb|fuse_hidden)\w+)$`)
+// passingFile matches the temporary files of the mark, and what file servers make of files that are removed while open.
+var passingFile = regexp.MustCompile(
+	`^(` + regexp.QuoteMeta(markName) + `\..+\.tmp|\.(nfs|_*smb|fuse_hidden)\w+)$`)
 
-// findOutOfTheWay returns the foreign files that the listing of a directory lacks.
+// findOutOfTheWay returns the foreign and temporary files that the listing of a directory lacks.
 func findOutOfTheWay(ctx context.Context, l *listing) (foreign []string) {
 	if l.err != nil {
 		return nil

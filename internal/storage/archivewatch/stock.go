@@ -1,6 +1,7 @@
 package archivewatch
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"os"
@@ -67,6 +68,10 @@ func (w *Watch) TakeStock(ctx context.Context, settings Settings, events Range, 
 		return Stock{}, err
 	}
 	listings, err := w.listDirectories(ctx, settings.Dir)
+	outOfTheWay := make([][]string, len(listings))
+	for i := range listings {
+		outOfTheWay[i] = findOutOfTheWay(ctx, &listings[i])
+	}
 	if err == nil {
 		err = catchUp()
 	}
@@ -88,13 +93,15 @@ func (w *Watch) TakeStock(ctx context.Context, settings Settings, events Range, 
 		}
 	}
 	for i := range listings {
-		w.findForeignCopies(&listings[i], w.findForeign(&listings[i]))
-		stock.Foreign = append(stock.Foreign, findOutOfTheWay(ctx, &listings[i])...)
+		l := &listings[i]
+		w.findForeignCopies(l, w.findForeign(ctx, l))
+		isTemporary := func(name string) bool { return w.isTemporary(ctx, l, name) }
+		stock.Foreign = append(stock.Foreign, slices.DeleteFunc(outOfTheWay[i], isTemporary)...)
 	}
 	for _, f := range w.survey.Wrong {
 		stock.Foreign = append(stock.Foreign, f.Name)
 	}
-	return stock, ctx.Err()
+	return stock, cmp.Or(ctx.Err(), w.neighbourErr)
 }
 
 // count adds a directory to the stock, and reads its lists of the deliveries with some events.

@@ -48,7 +48,7 @@ func (w *Watch) takeSurvey(ctx context.Context, listings []listing, at event.Tim
 	s.Holdings = w.holdings()
 	for i := range listings {
 		l := &listings[i]
-		w.findForeignCopies(l, w.findForeign(l))
+		w.findForeignCopies(l, w.findForeign(ctx, l))
 		if l.err != nil && len(s.Missing) > 0 {
 			s.Unreadable = fmt.Errorf("an earlier directory cannot be read: %w", l.err)
 		}
@@ -110,7 +110,7 @@ func (w *Watch) admit(ctx context.Context, f *storedFile, unread []*storedFile) 
 }
 
 // findForeign judges the files without a receipt. It returns when other timelines last delivered to the directory.
-func (w *Watch) findForeign(l *listing) (othersUntil time.Time) {
+func (w *Watch) findForeign(ctx context.Context, l *listing) (othersUntil time.Time) {
 	s := &w.survey
 	for _, name := range l.names {
 		if w.ledger.files[name] != nil {
@@ -119,7 +119,7 @@ func (w *Watch) findForeign(l *listing) (othersUntil time.Time) {
 		events, timeline, ok := parseName(w.ledger.feed, name)
 		switch {
 		case !ok:
-			if w.isStray(l, name) {
+			if w.isStray(ctx, l, name) {
 				s.Wrong = append(s.Wrong, Fault{Name: name, What: Foreign, Dir: l.dir})
 			}
 		case w.isOfOtherTimeline(l, timeline, events.First):
@@ -138,9 +138,9 @@ func (w *Watch) findForeign(l *listing) (othersUntil time.Time) {
 
 // isStray reports whether a name that is not like those of the feed is a foreign file. A subdirectory is none: shares
 // have their own, and other feeds can deliver there.
-func (w *Watch) isStray(l *listing, name string) bool {
+func (w *Watch) isStray(ctx context.Context, l *listing, name string) bool {
 	if match := feedInName.FindStringSubmatch(name); match != nil {
-		if w.ledger.others[match[1]] || w.mayBeOfLaterEvent(l, name) {
+		if n := w.neighbourIn(l, match[1]); n != nil && n.accountsFor(ctx, l, name) || w.mayBeOfLaterEvent(l, name) {
 			return false
 		}
 	}

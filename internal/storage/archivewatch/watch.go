@@ -59,6 +59,9 @@ type Watch struct {
 	Place Place
 	// Timelines returns the timelines that the mark of a directory names. It may be nil.
 	Timelines func(ctx context.Context, dir string) ([]uint64, error)
+	// DirOf returns the present directory of another feed, which the audit log lacks for a feed of the configuration
+	// files. It may be nil.
+	DirOf func(feed string) string
 	// Progress is called before each step that can hang. It may be nil.
 	Progress func()
 	// Thorough makes each look compare all names, sizes and times, and read up to this many bytes of unchanged files.
@@ -66,6 +69,10 @@ type Watch struct {
 
 	ledger ledger
 	exact  bool // see TakeStock
+
+	neighbours   map[string]*Watch      // the other feeds whose names occur in the directories
+	neighbourErr error                  // about the receipts of one of them
+	visited      map[string]*storedFile // of such a feed, by path: what was read for another feed
 
 	settings Settings
 	listedAt time.Time
@@ -85,7 +92,9 @@ type Watch struct {
 }
 
 // New returns the Watch of a feed.
-func New(list *receipts.Receipts, feed string) *Watch { return &Watch{ledger: newLedger(list, feed)} }
+func New(list *receipts.Receipts, feed string) *Watch {
+	return &Watch{ledger: newLedger(list, feed), neighbours: map[string]*Watch{}, visited: map[string]*storedFile{}}
+}
 
 // Rest returns the least time between two steps that go through all files or receipts.
 func (w *Watch) Rest() time.Duration {
@@ -117,6 +126,12 @@ func (w *Watch) compareNames(ctx context.Context, settings Settings, at event.Ti
 	if err := w.ledger.follow(settings.Retired); err != nil { // first, because a file precedes its receipt
 		return err
 	}
+	neighboursChanged, err := w.followNeighbours()
+	if err != nil {
+		return err
+	}
+	w.survey.outdated = w.survey.outdated || neighboursChanged || w.neighbourErr != nil
+	w.neighbourErr = nil
 	listings, err := w.listDirectories(ctx, settings.Dir)
 	if err != nil {
 		return err
@@ -129,7 +144,7 @@ func (w *Watch) compareNames(ctx context.Context, settings Settings, at event.Ti
 		w.takeSurvey(ctx, listings, at)
 	}
 	w.names, w.listedAt = names, time.Now()
-	return nil
+	return w.neighbourErr
 }
 
 func (w *Watch) collectFindings() {

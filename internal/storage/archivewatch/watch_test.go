@@ -110,7 +110,6 @@ func TestEveryReceiptIsExpectedUntilItIsRetired(t *testing.T) {
 	a.expect(New(a.list, "arc"), "missing 3")
 }
 
-// A forged time hides no change, even in a large file, and if the node restarts after each turn.
 func TestStockHasTheFilesThatAreOutOfTheWay(t *testing.T) {
 	a := newArchive(t)
 	delivered := a.deliver("xml", "a message")
@@ -129,6 +128,87 @@ func TestStockHasTheFilesThatAreOutOfTheWay(t *testing.T) {
 	}
 }
 
+// stockHas writes files, and expects a proof to find exactly the foreign ones.
+func (a *archive) stockHas(innocent map[string]string, foreign ...string) {
+	a.t.Helper()
+	a.must(os.MkdirAll(a.path(sharedDir), 0o700))
+	for name, content := range innocent {
+		a.must(os.WriteFile(a.path(name), []byte(content), 0o600))
+	}
+	for _, name := range foreign {
+		a.must(os.WriteFile(a.path(name), []byte("forged"), 0o600))
+	}
+	projectionstest.Wait(a.t, a.runner, a.log.Head().Offset)
+	stock, err := New(a.list, "arc").TakeStock(a.t.Context(), a.Settings, Range{1, 1}, func() error { return nil })
+	a.must(err)
+	if !slices.Equal(slices.Sorted(slices.Values(stock.Foreign)), slices.Sorted(slices.Values(foreign))) {
+		a.t.Errorf("got %q, want %q", stock.Foreign, foreign)
+	}
+}
+
+func fileOf(feed string, only event.Offset, end string) string {
+	return fmt.Sprintf("%s-%020d-%020d%s", feed, only, only, end)
+}
+
+func (a *archive) cut(node event.Principal, feed string, only event.Offset) {
+	a.log.Add(event.Draft{Meta: event.Meta{By: node}, Event: &event.FeedCut{Feed: feed, First: only, Last: only}})
+}
+
+func (a *archive) receipt(node event.Principal, feed string, only event.Offset, end, content string) {
+	sum := sha256.Sum256([]byte(content))
+	a.log.Add(event.Draft{Meta: event.Meta{By: node},
+		Event: &event.FeedReceipt{Feed: feed, First: only, Last: only, Name: fileOf(feed, only, end), SHA256: sum[:]}})
+}
+
+func TestTheNameOfAnotherFeedExcusesNoFile(t *testing.T) {
+	a := newArchive(t)
+	a.deliver("csv", "1")
+	link := filepath.Join(t.TempDir(), "link")
+	a.must(os.Symlink(a.Dir, link))
+	list := fmt.Sprintf("%x  %s\n", sha256.Sum256([]byte("part")), fileOf("near", 2, "-a.eml"))
+	for feed, dir := range map[string]string{"near": link, "far": t.TempDir()} {
+		info := event.FeedInfo{Options: []event.FeedOption{{Name: "dir", Value: dir}}}
+		a.log.Add(event.Draft{Event: &event.FeedSet{Feed: feed, Info: info}})
+		a.receipt("node:n1", feed, 1, ".csv", "one")
+		a.receipt("node:n1", feed, 2, ".sha256", list)
+		a.cut("node:n1", feed, 3)
+	}
+	a.stockHas(map[string]string{
+		fileOf("near", 1, ".csv"): "one", fileOf("near", 2, ".sha256"): list, fileOf("near", 2, "-a.eml"): "part",
+		fileOf("near", 3, ".csv"): "open", fileOf("far", 2, ".sha256"): list,
+	}, fileOf("near", 1, ".jsonl"), fileOf("near", 2, "-b.eml"), fileOf("near", 9, ".csv"),
+		fileOf("far", 1, ".csv"), fileOf("far", 3, ".csv"), fileOf("far", 9, ".csv"), fileOf("unknown", 1, ".csv"))
+
+	entries, err := os.ReadDir(a.Dir)
+	a.must(err)
+	for _, entry := range entries { // the regular check leaves new files undecided
+		a.must(os.Chtimes(a.path(entry.Name()), time.Time{}, time.Unix(1, 0)))
+	}
+	w := New(a.list, "arc")
+	a.expect(w, slices.Repeat([]string{"foreign 0"}, 7)...)
+	a.receipt("node:n1", "near", 3, ".xml", "another file than that of the open delivery")
+	a.expect(w, slices.Repeat([]string{"foreign 0"}, 8)...)
+}
+
+func TestOnlyADeliveryOrACrashExcusesATemporaryFile(t *testing.T) {
+	const shared = "0aa0a000-0000-4000-8000-0000000000f1"
+	a := newArchive(t)
+	temporary := func(only event.Offset, node string) string { return "." + fileOf("arc", only, ".csv."+node+".tmp") }
+	a.cut("node:n1", "arc", 1)
+	a.receipt("node:n1", "arc", 1, ".csv", "replayed")
+	a.cut("node:n1", "arc", 2)
+	a.receipt("node:n2", "arc", 2, ".csv", "taken over")
+	a.log.Add(event.Draft{Event: &event.FileUploaded{File: shared, Extension: "txt"}})
+	open := a.log.Head().Offset
+	a.cut("node:n2", "arc", open)
+	a.stockHas(map[string]string{
+		fileOf("arc", 1, ".csv"): "replayed", temporary(1, "n2"): "repl", temporary(2, "n1"): "\x00",
+		temporary(open, "n2"): "open", "files/.arc-" + shared + ".txt.n2.tmp": "open",
+	}, temporary(1, "n1"), temporary(2, "n2"), temporary(99, "n2"), ".notes.n1.tmp", ".x.tmp",
+		"files/"+temporary(open, "n2"), "files/.arc-1"+shared[1:]+".txt.n2.tmp")
+}
+
+// A forged time hides no change, even in a large file, and if the node restarts after each turn.
 func TestReadingIsEvenAndSurvivesRestarts(t *testing.T) {
 	const size, turns = 2 * newestBytes, 8
 	a := newArchive(t)

@@ -52,6 +52,7 @@ func (a *Archives) watchDirectories(feed string) jobs.Func {
 
 func (a *Archives) newWatch(feed string) *archivewatch.Watch {
 	w := archivewatch.New(a.Views.Receipts.Rows, feed)
+	w.DirOf = func(feed string) string { return a.dirs()[feed] }
 	w.Timelines = func(ctx context.Context, dir string) ([]uint64, error) {
 		return destination.Place{Dir: dir}.Timelines(ctx)
 	}
