@@ -37,6 +37,9 @@ func (l List) Query() event.Query {
 	return event.Query{Text: strings.Join(l.Terms, betweenTerms), Match: event.MatchBoolean}
 }
 
+// eitherWord is a pattern for the words that mean OR, other than that operator.
+const eitherWord = `[oO]r|(?i:and ?/ ?or)`
+
 var (
 	lineEnd = regexp.MustCompile(`\r\n|[\n\r\v\f\x{85}\x{2028}\x{2029}]`)
 	// What word processors, web pages and people put before the items of a list.
@@ -44,13 +47,14 @@ var (
 		`\(?(?:\d{1,4}|[a-zA-Z]|[ivx]{1,5})\)\s|(?:\d{1,4}|[a-z]|[ivx]{1,5})\.\s|\[[ xX\d]{1,4}\]\s)`)
 	tightNumber = regexp.MustCompile(`^\d{1,4}[.)](["“„«\pL])`)
 	// A line that only divides others.
-	divider = regexp.MustCompile(`^(?:[-–—=_*•` + "`" + `\s]*|(?i:or))$`)
+	divider = regexp.MustCompile(`^(?:[-–—=_*•` + "`" + `\s]*|(?i:or|and/or))$`)
 
 	// The following patterns are for a words.Outline.
-	separator       = regexp.MustCompile(`\s*(?:[,;，；、\t]\s*(?:or\s+)?|\s[oO]r\s+)`)
+	separator = regexp.MustCompile(
+		`\s*(?:[,;，；、•\t]\s*(?:(?:and|` + eitherWord + `)(?:\s+|$))?|\s(?:` + eitherWord + `)\s+)`)
 	inName          = regexp.MustCompile(`^[^,]*,\s*\p{Lu}[^,]*$`) // Smith, John
 	inNumber        = regexp.MustCompile(`\d(?:,\d{1,3})+\b`)
-	outerOr         = regexp.MustCompile(`^(?:OR|or)\s+|\s+(?:OR|or)$`)
+	outerOr         = regexp.MustCompile(`^(?:OR|` + eitherWord + `)\s+|\s+(?:OR|` + eitherWord + `)$|[,;]\s*and$`)
 	innerOr         = regexp.MustCompile(`\sOR\s`)
 	endsInOperator  = regexp.MustCompile(`[\s)"](?:AND|NOT|NEAR/\d+)$`)
 	goesOn          = regexp.MustCompile(`^(?:AND|NEAR/\d+)(?:[\s("]|$)`)
@@ -81,7 +85,16 @@ func ReadList(text string) (List, error) {
 	if err := checkBeginning(lines[0], lines[1]); err != nil {
 		return List{}, err
 	}
-	entries, err := joinWrapped(withoutBullets(lines))
+	for _, l := range lines {
+		if err := checkOneItem(l.text); err != nil {
+			return List{}, l.refuse(err)
+		}
+	}
+	lines = withoutBullets(lines)
+	if err := checkNumbers(lines); err != nil {
+		return List{}, err
+	}
+	entries, err := joinWrapped(lines)
 	if err != nil {
 		return List{}, err
 	}
@@ -107,7 +120,7 @@ var errSeveral = errors.New(`a comma, a semicolon, a tab or "or" may separate te
 
 // readSingleLine splits a line only if each item is a word or a phrase in quotes. Otherwise it can be a sentence.
 func readSingleLine(only line) (List, error) {
-	whole := List{Terms: []string{only.text}}
+	whole := List{Terms: []string{only.text}, Doubt: cmp.Or(checkOneItem(only.text), checkNoRemark(only.text))}
 	items := itemsOf(only.text)
 	if len(items) < 2 {
 		if len(alternativesOf(only.text)) > 1 {
@@ -143,9 +156,12 @@ func termsOf(text string) []string {
 	return items
 }
 
-// isNameOrSentence reports whether a text has no operator, and no other separators than commas.
+// isNameOrSentence reports whether a text has no operator, and no other separators than commas between words.
 func isNameOrSentence(text string) bool {
-	return words.FirstOperator(text) == "" && len(itemsOf(strings.NewReplacer(",", " ", "，", " ").Replace(text))) == 1
+	text = withSeparatorsOutside(text)
+	outline, _ := words.Outline(text)
+	return words.FirstOperator(text) == "" && !strings.Contains(outline, `",`) &&
+		len(itemsOf(strings.NewReplacer(",", " ", "，", " ").Replace(text))) == 1
 }
 
 // itemsOf returns the parts of a line between its separators, without those that have no word.
@@ -153,6 +169,7 @@ func itemsOf(text string) (items []string) {
 	if IsPattern(text) {
 		return []string{text}
 	}
+	text = withSeparatorsOutside(text)
 	outline, _ := words.Outline(text)
 	outline = inNumber.ReplaceAllStringFunc(outline, func(number string) string {
 		return strings.ReplaceAll(number, ",", "0")
@@ -206,8 +223,7 @@ func checkBeginning(first, second line) error {
 			return strings.Fields(l.text)[0] == number && l.text != number && !bullet.MatchString(l.text)
 		}
 		if begins(first, series[0]) && begins(second, series[1]) {
-			return first.refuse(errors.New("the lines seem to be numbered; remove the numbers, or put the terms " +
-				"in double quotes"))
+			return first.refuse(errNumbered)
 		}
 	}
 	return nil
@@ -246,7 +262,7 @@ func joinWrapped(lines []line) (entries []line, err error) {
 			outline, isClosed = "x", true
 		}
 		isInBrackets := words.EndsInBrackets(previous)
-		afterGroup := strings.HasSuffix(previous, ")")
+		endsInGroup := strings.HasSuffix(previous, ")") && words.FirstOperator(previous) != "" // unlike 401(k)
 		switch {
 		case !isClosed:
 			return nil, l.refuse(errors.New("a quotation mark is opened and not closed; a phrase must be on one line"))
@@ -254,8 +270,8 @@ func joinWrapped(lines []line) (entries []line, err error) {
 			return nil, entries[len(entries)-1].refuse(errors.New("a bracket is still open at the end of a line; " +
 				"close it, or write AND or OR between its lines"))
 		case isInBrackets, endsInOperator.MatchString(previous),
-			goesOn.MatchString(outline) && (afterGroup || len(entries) == 1),
-			excludes.MatchString(outline) && afterGroup:
+			goesOn.MatchString(outline) && (endsInGroup || len(entries) == 1),
+			excludes.MatchString(outline) && endsInGroup:
 			last := &entries[len(entries)-1]
 			last.text, previous = last.text+" "+l.text, previous+" "+outline
 			if len(last.text) > words.MaxQueryBytes {
@@ -323,5 +339,5 @@ func checkTerm(text string) error {
 		return errSeveral
 	}
 	intent, err := IntentOf(text)
-	return cmp.Or(err, intent.Doubt)
+	return cmp.Or(checkListed(text), err, intent.Doubt, checkNoRemark(text))
 }

@@ -25,7 +25,15 @@ func TestPastedLists(t *testing.T) {
 			"1. heron\n2) osprey", "1.heron\n2.osprey", "(a) heron\n(b) osprey", "1\theron\n2\tosprey",
 			"heron,\nosprey;", "heron\n---\nosprey\nheron",
 			"heron OR\nosprey", "heron\nOR osprey", "heron\nOR\nosprey", "heron, or\nosprey",
-			"heron, osprey", "heron,osprey", "heron; osprey;", "heron or osprey", "heron, or osprey", "heron\tosprey"},
+			"heron, osprey", "heron,osprey", "heron; osprey;", "heron or osprey", "heron, or osprey", "heron\tosprey",
+			"heron and/or osprey", "heron AND/OR osprey", "heron and/or\nosprey", "heron; and\nosprey",
+			"heron, and osprey", "• heron • osprey"},
+		`"big egret"|“a b”|"heron"`:  {`"big egret," “a b,” and "heron"`, `"big egret;" “a b,” or "heron"`},
+		`401(k)|0100 (555)|(a)`:      {"401(k)\n0100 (555)\n(a)"},
+		`a (b OR c)|(d e) AND f`:     {"a (b OR c)\n(d e) AND f"},
+		`"Re: Oak (UK)"|"NOT ours"`:  {"\"Re: Oak (UK)\"\n\"NOT ours\""},
+		"Fund 1 LP|Fund 2 LP":        {"Fund 1 LP\nFund 2 LP"},
+		"(x OR a) AND (y OR b)":      {"(x OR a) AND (y OR b)"},
 		`“big heron”|osprey`:         {"“big heron”,\nosprey", "“big heron”, osprey"},
 		`"Smith, John"|1,000 shares`: {"\"Smith, John\"\n1,000 shares"},
 		`a NEAR/2 b|/\d{3,4} (x|y)/`: {"a NEAR/2 b\n" + `/\d{3,4} (x|y)/`},
@@ -55,7 +63,9 @@ func TestPastedLists(t *testing.T) {
 }
 
 func TestALineThatMayBeAListIsInDoubt(t *testing.T) {
-	for _, text := range []string{"heron, project osprey", "(heron, osprey) AND price", "a, b OR c", "a or b c"} {
+	for _, text := range []string{"heron, project osprey", "(heron, osprey) AND price", "a, b OR c", "a or b c",
+		"Project Oak and/or heron", "Project Oak (aka heron)", "Oak a/k/a heron", "1. heron 2. osprey",
+		"a) heron b) osprey", "1.heron 2.osprey", `"a b," "c d" and "e"`} {
 		if list, err := ReadList(text); list.Doubt == nil || err != nil || !slices.Equal(list.Terms, []string{text}) {
 			t.Errorf("%q: %+v, %v", text, list, err)
 		}
@@ -79,6 +89,17 @@ func TestRefusedListsNameTheLine(t *testing.T) {
 		"1 heron\n2 osprey":              "numbered",
 		"---\n---":                       "no word",
 		"a\n" + strings.Repeat("b ", 33): "at most 32 words",
+
+		"osprey\nProject Oak (aka heron)":   `line 2, "Project Oak (aka heron)": a message would also need`,
+		"No. 1: heron\nNo. 2: osprey":       `line 1, "No. 1: heron": the lines seem to be numbered`,
+		"a\nNo. 7 heron\nNo. 8 osprey":      `line 2, "No. 7 heron": the lines seem to be numbered`,
+		"Request 1 - a\nRequest 2 - b":      "numbered",
+		"heron\nCode name: osprey":          "before the colon",
+		"1. heron 2. osprey\n3. egret":      "several numbered terms",
+		"NOT for distribution\nheron":       `line 1, "NOT for distribution": NOT would exclude`,
+		"401(k)\nNOT for distribution":      "line 2",
+		"a\nProject Oak and/or heron":       "line 2",
+		"a\n\"b c,\" \"d e\" and \"heron\"": "line 2",
 
 		strings.Join(numbered("term%d", MaxListTerms+1), "\n"):   "line 1001",
 		strings.Join(numbered("term%d", MaxListTerms+1), " OR "): "at most 1000 terms",
