@@ -130,11 +130,20 @@ func (a *app) feedProveCmd() *cobra.Command {
 			a.Say("NOTE: %s. For a receiver who must not learn that, use `parley case export`", unsalted(p.Unsalted))
 		}
 		if p.Shared > 0 {
-			a.Say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)
+			a.Say("%s", describeSharedFiles(&p))
 		}
 		return faults
 	}
 	return cmd
+}
+
+// describeSharedFiles also counts the files that the verdict calls not included.
+func describeSharedFiles(p *ediscovery.Written) string {
+	text := fmt.Sprintf("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared+p.Uncopied)
+	if p.Uncopied > 0 {
+		text += fmt.Sprintf("; for %d, the feed did not have the option files=true", p.Uncopied)
+	}
+	return text
 }
 
 // warnOfStalledFeed tells a sender who has chosen no end that the proof does not reach the present.

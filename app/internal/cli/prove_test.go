@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/app/internal/cli/server"
+	"parley/app/internal/ediscovery"
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/auditlog"
@@ -97,6 +98,15 @@ func proveMail(t *testing.T, dir string) {
 	}
 	parley(t, 0, "--dir", dir, "feed", "rm", "post", "--force")
 	proveAfterRetirement(t, dir, v)
+}
+
+func TestTheCountOfSharedFilesHasThoseThatWereNotCopied(t *testing.T) {
+	written := ediscovery.Written{Shared: 2, Uncopied: 1}
+	const want = "files that users shared: 2 of 3 are in the archive; " +
+		"for 1, the feed did not have the option files=true"
+	if got := describeSharedFiles(&written); got != want {
+		t.Error(got)
+	}
 }
 
 func poolKey(t *testing.T, dir string) note.Verifier {

@@ -15,6 +15,8 @@ import (
 type Checked struct {
 	Verdict *verdict.Verdict `json:"verdict,omitempty" doc:"what the recipient's parley-verify will say"`
 	Advice  []string         `json:"advice,omitempty" doc:"what the sender can do about it"`
+	// Uncopied counts the shared files whose contents the settings leave out.
+	Uncopied int `json:"-"`
 }
 
 // maxFindings keeps the verdict on a thoroughly damaged archive readable.
@@ -35,6 +37,9 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
 		}
 		checked := Checked{Verdict: v, Advice: adviceOn(v)}
+		if outcome.Report != nil {
+			checked.Uncopied = outcome.Report.Said.Shared.Without
+		}
 		if outcome.Report != nil && len(outcome.Report.Rotations) > 0 {
 			checked.Advice = append(checked.Advice, adviceOnKeys)
 		}
