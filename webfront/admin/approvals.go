@@ -226,7 +226,7 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 		plan.Commands = commandsOf(reqs)
 		return chat.Request{Origin: o, Command: &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}}
 	}
-	return x.run(w, r, sel, func() error { return done(x.offset, copiesStay) })
+	return x.run(w, r, sel, func() error { return done(x.offset, a.noteOnCopies(r.Context(), x.earliest)) })
 }
 
 func commandsOf(reqs []chat.Request) (out []chat.Command) {

@@ -213,7 +213,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	x.template.Replace, x.template.Query = !c.Remove, sel.Query
 	x.template.Query.Text = "" // the words may be the secret that is to go
 	objects.Set(&x.template.Text, c.ReplaceMessage)
-	return x.run(w, r, sel, func() error { return x.answer(w) })
+	return x.run(w, r, sel, func() error { return x.answer(r.Context(), w) })
 }
 
 func (a *API) clearRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.ClearRoom) error {
@@ -231,5 +231,5 @@ func (a *API) clearRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	}
 	x := a.newRemoval(s, room, o)
 	x.whole, x.until = &chat.ClearRoom{Room: room.ID, Until: until}, until
-	return x.run(w, r, core.Selection{Query: event.Query{To: until}}, func() error { return x.answer(w) })
+	return x.run(w, r, core.Selection{Query: event.Query{To: until}}, func() error { return x.answer(r.Context(), w) })
 }

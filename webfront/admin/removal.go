@@ -21,13 +21,6 @@ import (
 	"parley/webfront/transfer/importer"
 )
 
-// copiesStay is part of the answer to each removal.
-const copiesStay = "Backups, exports and archives that were made before still have the texts, " +
-	"and feeds deliver them before they are erased. Until then new backups have them too. " +
-	"If an archive feed has delivered a short text, its receipt in the audit log can confirm a guess of that text. " +
-	"Review notes on an erased text go if they quote it, once they are unprotected and their item is closed. " +
-	"Notes on other texts stay."
-
 // hiddenPageIDs is the number of ids in one read of hidden messages, which few rooms have.
 const hiddenPageIDs = 10_000
 
@@ -60,6 +53,7 @@ type removal struct {
 	further  []uint64        // first versions of the messages that only the compliance search finds by the filter
 	replaced int             // messages that are not hidden because they have an administrator's text
 	offset   event.Offset    // of its last event that removed something
+	earliest event.Offset    // of the messages that it takes; 0: none
 }
 
 func (a *API) newRemoval(s *chat.State, room chat.Room, o chat.Origin) *removal {
@@ -207,6 +201,7 @@ func (x *removal) reachOlderVersions(ctx context.Context) error {
 }
 
 func (x *removal) take(ctx context.Context, m *core.StoredMessage) error {
+	x.earliest = min(cmp.Or(x.earliest, m.Offset), m.Offset)
 	if x.messages++; x.quotes == nil {
 		return nil
 	}
@@ -474,9 +469,9 @@ func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
 	}
 }
 
-func (x *removal) answer(w http.ResponseWriter) error {
-	return answer.JSON(w, http.StatusOK,
-		adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: copiesStay})
+func (x *removal) answer(ctx context.Context, w http.ResponseWriter) error {
+	return answer.JSON(w, http.StatusOK, adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages,
+		Offset: x.offset, Note: x.a.noteOnCopies(ctx, x.earliest)})
 }
 
 // removeRoom is submit for the removal of a room.
@@ -486,7 +481,8 @@ func (a *API) removeRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	x := a.newRemoval(s, room, o)
 	x.whole, x.until = c, math.MaxInt64
 	return x.run(w, r, core.Selection{}, func() error {
-		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: name, Offset: x.offset, Note: copiesStay})
+		return answer.JSON(w, http.StatusOK,
+			adminapi.Removed{Removed: name, Offset: x.offset, Note: a.noteOnCopies(r.Context(), x.earliest)})
 	})
 }
 

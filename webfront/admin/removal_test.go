@@ -453,6 +453,38 @@ func TestHoldDuringRemoval(t *testing.T) {
 	p.has("secret")
 }
 
+func TestRemovalWarnsOnlyOfReceiptsWithoutSalt(t *testing.T) {
+	for _, format := range []string{event.Format07, event.Format08} {
+		f := fixtureOf(t, admintest.NewIn(t, "", format))
+		f.town()
+		p := f.place("Desk", true)
+		warns := func(word string, expected bool) {
+			t.Helper()
+			body := fmt.Sprintf(`{"filter":%q,"remove":true}`, word)
+			note := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Desk"+rm, body).Note
+			if strings.Contains(note, adminapi.ReceiptConfirmsGuess) != expected {
+				t.Errorf("%s, %s: %s", format, word, note)
+			}
+		}
+		for _, word := range []string{"feedless", "early", "delivered"} {
+			p.say("bob", word)
+		}
+		warns("feedless", false)
+		f.prover.feed(f)
+		node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
+		f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1, First: 1, Last: f.head()})
+		p.say("bob", "waiting")
+		warns("early", format == event.Format07)
+		if format == event.Format07 {
+			f.pool.RaiseFormat(t, event.Format08)
+		}
+		p.say("bob", "late")
+		warns("delivered", format == event.Format07)
+		warns("waiting", false)
+		warns("late", false)
+	}
+}
+
 // The events of release 0.2 have no salt.
 func TestRemovalOfMessagesOfRelease02(t *testing.T) {
 	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))

@@ -291,7 +291,7 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 		rs.a.core.Confirmed(r.Context(), w, e.Offset)
 		again := adminapi.Removed{Removed: nameOfRemoved(e, r.PathValue(rs.Key)), Offset: e.Offset}
 		if e.Kind() == event.KindRoomRemoved {
-			again.Note = copiesStay
+			again.Note = rs.a.noteOnCopies(r.Context(), 1) // its messages are not known any more
 		}
 		return answer.JSON(w, http.StatusOK, again)
 	}

@@ -82,7 +82,7 @@ func (a *API) approveErasure(w http.ResponseWriter, r *http.Request, o chat.Orig
 		a.startErasure(r.Context(), w, out.Offset)
 		erasure.Offset = out.Offset
 		return answer.JSON(w, http.StatusOK,
-			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: copiesStay,
+			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: a.noteOnCopies(r.Context(), 1),
 				Erasure: &erasure})
 	})
 }

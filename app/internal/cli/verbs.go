@@ -446,6 +446,10 @@ func (r *verbRun) show(raw json.RawMessage) {
 	if show.Fill("{messages}", raw) == "0" {
 		text = strings.TrimSuffix(text, verbs.CopiesStay)
 	}
+	if strings.HasSuffix(text, verbs.CopiesStay) &&
+		strings.Contains(show.Fill("{note}", raw), adminapi.ReceiptConfirmsGuess) {
+		text += "\nif " + adminapi.ReceiptConfirmsGuess
+	}
 	if text != "" {
 		r.a.Say("%s", show.Fill(text, raw))
 		showApprovedErasure(&r.a.Shell, raw)

@@ -33,6 +33,10 @@ type MessagesRemoved struct {
 	Note     string       `json:"note,omitempty" doc:"for people: where copies stay"`
 }
 
+// ReceiptConfirmsGuess is in the note on a removal if a receipt without a salt can cover one of its messages.
+const ReceiptConfirmsGuess = "an archive feed has delivered a short text, its receipt in the audit log can confirm a " +
+	"guess of that text"
+
 // EraseSearches is the body of POST /searches/erase.
 type EraseSearches struct {
 	Offsets []event.Offset `json:"offsets,omitempty" doc:"of the events that record the searches; at most 100"`

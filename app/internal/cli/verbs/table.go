@@ -58,8 +58,7 @@ const (
 	// CopiesStay ends the answer to a removal.
 	CopiesStay = "\nbackups, exports and archives that were made before still have the texts\n" +
 		"so do new backups until all feeds have delivered the removal and the nodes have erased the texts; " +
-		"`backup create` says so\n" +
-		"if an archive feed has delivered a short text, its receipt in the audit log can confirm a guess of that text"
+		"`backup create` says so"
 	archivingHelp   = "A compliance configuration archives all rooms as XML files, as Microsoft's Persistent Chat Server does. Archiving begins once you set the\nadapter type to lyncxml and give an output directory. `parley feed list` then shows the configuration as a feed named \"compliance-configuration\".\nFor other formats, or only some rooms, use `parley feed set`."
 	scopeHelp       = "IDENTITY says where the settings apply: global, site:NAME or pool:DOMAIN (Microsoft's form service:PersistentChatServer:FQDN works too)"
 	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to " +
