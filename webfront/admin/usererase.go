@@ -82,8 +82,8 @@ func (a *API) approveErasure(w http.ResponseWriter, r *http.Request, o chat.Orig
 		a.startErasure(r.Context(), w, out.Offset)
 		erasure.Offset = out.Offset
 		return answer.JSON(w, http.StatusOK,
-			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: a.noteOnCopies(r.Context(), 1),
-				Erasure: &erasure})
+			adminapi.ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Erasure: &erasure,
+				Note: a.noteOnCopies(r.Context(), 1)})
 	})
 }
 
