@@ -33,6 +33,7 @@ func TestPastedLists(t *testing.T) {
 		`a (b OR c)|(d e) AND f`:     {"a (b OR c)\n(d e) AND f"},
 		`"Re: Oak (UK)"|"NOT ours"`:  {"\"Re: Oak (UK)\"\n\"NOT ours\""},
 		"Fund 1 LP|Fund 2 LP":        {"Fund 1 LP\nFund 2 LP"},
+		"Acme (UK) Ltd|heron":        {"Acme (UK) Ltd\nheron"},
 		"(x OR a) AND (y OR b)":      {"(x OR a) AND (y OR b)"},
 		`“big heron”|osprey`:         {"“big heron”,\nosprey", "“big heron”, osprey"},
 		`"Smith, John"|1,000 shares`: {"\"Smith, John\"\n1,000 shares"},

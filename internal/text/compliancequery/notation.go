@@ -35,7 +35,7 @@ var (
 	label      = regexp.MustCompile(`[\pL\d.)]:\s`)
 	leadingNot = regexp.MustCompile(`^NOT[\s("]`)
 	bracketed  = regexp.MustCompile(`\([^()]*\)`)
-	otherName  = regexp.MustCompile(`(?i)\s(?:[af]ka|[af]\.k\.a\.?|[afn]/k/a|d/b/a)\s`)
+	otherName  = regexp.MustCompile(`(?i)[\s(](?:[af]ka|[af]\.k\.a\.?|[afn]/k/a|d/b/a)\s`)
 	// What may stand before and after a group of a query.
 	beforeGroup = regexp.MustCompile(`(?:^|\(|\b(?:AND|OR|NOT|NEAR/\d+))$`)
 	afterGroup  = regexp.MustCompile(`^(?:[\s.,;]*$|\s*(?:\)|(?:AND|OR|NOT|NEAR/\d+)\b))`)
@@ -86,7 +86,7 @@ func checkOneItem(text string) error {
 	return nil
 }
 
-// checkNoRemark refuses a term with another name, or with brackets that are no part of a word and no group of a query.
+// checkNoRemark refuses a term with another name, or with brackets that are no part of a name and no group of a query.
 func checkNoRemark(text string) error {
 	outline, _ := words.Outline(text)
 	if IsPattern(text) || len(text) > words.MaxQueryBytes { // that is refused for its length
@@ -97,7 +97,8 @@ func checkNoRemark(text string) error {
 		isInWord := before != "" && len(before) == at[0]
 		isGroup := words.FirstOperator(inside) != "" ||
 			beforeGroup.MatchString(before) && afterGroup.MatchString(outline[at[1]:])
-		return !isInWord && !isGroup && strings.ContainsFunc(inside, unicode.IsLetter)
+		isInName := before != "" && !afterGroup.MatchString(outline[at[1]:]) // as in "Acme (UK) Ltd"
+		return !isInWord && !isInName && !isGroup && strings.ContainsFunc(inside, unicode.IsLetter)
 	}
 	if otherName.MatchString(outline) || slices.ContainsFunc(bracketed.FindAllStringIndex(outline, -1), isRemark) {
 		return errRemark

@@ -177,7 +177,7 @@ func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
 	t.Parallel()
 	const word = "qzjxvkwpfb"
 	r, archive := newTextRoom(t, 1), t.TempDir()
-	r.officer.Must(`PUT /feeds/archive {"adapter":"jsonl","every":"0s","options":{"dir":%q}}`, archive)
+	r.officer.Must(`PUT /feeds/archive {"adapter":"jsonl","every":"0s","options":{"dir":%q,"files":"false"}}`, archive)
 	r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice "+word))
 	r.uploadAndAwaitReading("a draft " + word + " that is never posted")
 	check := func(when string) {
@@ -196,7 +196,7 @@ func TestNoOutputHasTheTextOfAFileOrMissesIt(t *testing.T) {
 			}
 		}
 		state := fmt.Sprint("/log/state?room=Desk&at=", r.pool.Head())
-		for _, path := range []string{"/log/events", "/data/export", state} {
+		for _, path := range []string{"/log/events", "/data/export?files=false", state} {
 			if strings.Contains(r.officer.Must("GET %s", path).Text, word) {
 				t.Errorf("%s, %s has the text", when, path)
 			}

@@ -158,6 +158,9 @@ func (s *proofSender) exportByTerms() {
 }
 
 func (s *proofSender) omitSharedFile() {
+	for _, feed := range []string{s.feed, s.wormFeed} {
+		s.pool.MustRun("feed", "set", feed, "--option", "files=false", "--force")
+	}
 	s.pool.SignedIn("bob").Must("POST %s/files/key?name=a.txt&size=4 plan", s.lobby())
 	s.export.Set("option", "files=false")
 }

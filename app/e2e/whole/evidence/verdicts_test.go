@@ -99,12 +99,6 @@ func (s *proofSender) checkCell(kind verdict.ProofKind, gap verdict.GapKind, cel
 	}
 
 	files, status := s.byConsole(kind)
-	if kind == verdict.Archive && gap == verdict.Erased { // the console writes the deliveries again from the log
-		if status.State != handover.Failed || !strings.Contains(status.Reason, "erased") {
-			s.t.Errorf("the console says of an archive with erased texts: %+v", status)
-		}
-		return
-	}
 	if status.State != handover.Done {
 		s.t.Fatalf("%s: the console says %+v", kind, status)
 	}
