@@ -67,12 +67,13 @@ func (w *world) answers(offset uint64) map[string]string {
 			}
 		}
 	}
-	all["the compliance search"] = w.admin().Must("GET /messages?%sfilter=%s", w.allTexts(), commonWord).Text
+	found := w.admin().Must("GET /messages?%sfile_contents=true&filter=%s", w.allTexts(), commonWord)
+	all["the compliance search"] = w.withoutOriginals(found) // the end of an upgrade adds them
 	auditLog := fmt.Sprint("/log/events?to=", offset)
 	for _, path := range []string{auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text
 	}
-	all["the data export"] = strings.Join(exportedRows(w.admin().Must("GET /data/export").Text), "\n")
+	all["the data export"] = strings.Join(exportedRows(w.admin().Must("GET /data/export?files=true").Text), "\n")
 	return all
 }
 

@@ -138,6 +138,11 @@ func (w *world) isOrWasForwardedIn(m *message, r *room) bool {
 
 // wordsOfOwnTexts returns the words of the hits of a compliance search, without the originals beside them.
 func (w *world) wordsOfOwnTexts(answer pooltest.Reply) wordSet {
+	return w.wordsIn(w.withoutOriginals(answer), messageText)
+}
+
+// withoutOriginals returns the hits of a compliance search as JSON.
+func (w *world) withoutOriginals(answer pooltest.Reply) string {
 	type hit map[string]json.RawMessage
 	var hits []hit
 	if strings.HasPrefix(answer.Text, "[") {
@@ -148,5 +153,5 @@ func (w *world) wordsOfOwnTexts(answer pooltest.Reply) wordSet {
 	for _, found := range hits {
 		delete(found, "originals")
 	}
-	return w.wordsIn(toJSON(hits), messageText)
+	return toJSON(hits)
 }
