@@ -265,6 +265,14 @@ func newRecorder(t *testing.T) *recorder {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		fmt.Fprintln(&r.requests, req.Method, strings.TrimPrefix(req.RequestURI, adminapi.Prefix), string(body), err)
+		switch req.Method + " " + strings.TrimPrefix(req.RequestURI, adminapi.Prefix) { // what commands read first
+		case "GET /self":
+			fmt.Fprint(w, `{"format":"0.8"}`)
+			return
+		case "GET /holds/x":
+			fmt.Fprint(w, `{}`)
+			return
+		}
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusBadRequest)
 		fmt.Fprint(w, `{"status":400,"code":"invalid","detail":"noted"}`)
