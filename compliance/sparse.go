@@ -61,7 +61,8 @@ func (c *Case) planSparse(ctx context.Context, src Source, first, last, size eve
 	if !c.NoRecipients {
 		withRecipients = c.notWithheld(writtenIn)
 	}
-	r := &reading{src: src, writtenIn: writtenIn, unchained: alone, partial: logreplay.ForRooms(withRecipients, hasSessions)}
+	r := &reading{src: src, writtenIn: writtenIn, unchained: alone,
+		partial: logreplay.ForRooms(withRecipients, hasSessions)}
 	if r.before, err = c.beginReplay(ctx, src, r.partial, first, last); err != nil {
 		return nil, err
 	}

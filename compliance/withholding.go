@@ -109,5 +109,6 @@ func (c *Case) CheckStored(e *event.Envelope) error {
 		return nil
 	}
 	return chat.Refuse(chat.CodeInvalid, "cannot withhold room %s: the proof of a complete export needs its event %d, "+
-		"which is from before format 0.3 and can reveal names and texts; leave out --selected-only=false", e.Room, e.Offset)
+		"which is from before format 0.3 and can reveal names and texts; leave out --selected-only=false",
+		e.Room, e.Offset)
 }

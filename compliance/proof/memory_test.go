@@ -92,7 +92,8 @@ func newStream(t *testing.T, posts int) *stream {
 	if err != nil {
 		t.Fatal(err)
 	}
-	js, err := (&proof.Proof{Format: "parley-proof/1", Feed: feed, First: 1, Last: event.Offset(posts), End: event.Offset(posts + 1), Size: tree.Size()}).Encode()
+	js, err := (&proof.Proof{Format: "parley-proof/1", Feed: feed, First: 1, Last: event.Offset(posts),
+		End: event.Offset(posts + 1), Size: tree.Size()}).Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

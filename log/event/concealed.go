@@ -175,7 +175,7 @@ func readConcealed(c *wire.Coder, meta *Meta, to Event) (sealedMatches []byte) {
 	return c.Raw(fieldSealedMatches)
 }
 
-// AssignmentIn returns the assignment in the label of a concealed event, or nil if it has none. See Head.OpenAssignment.
+// AssignmentIn returns the assignment in the label of a concealed event, or nil without one. See Head.OpenAssignment.
 func AssignmentIn(label []byte) (assignment []byte, err error) {
 	err = new(wire.Coder).Read(label, func(c *wire.Coder) { assignment = c.Raw(fieldAssignment) })
 	return assignment, err

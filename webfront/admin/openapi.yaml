@@ -1115,7 +1115,7 @@ components:
           format: int64
           type: integer
         quotations:
-          description: the first 1000 that are withheld for repeating another
+          description: the first 1000 that are withheld as quotations
           items:
             $ref: '#/components/schemas/CaseMark'
           type: array

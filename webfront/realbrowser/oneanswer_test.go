@@ -124,7 +124,7 @@ func outlineOf(t *testing.T, file string) (outline []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer archive.Close() //nolint:errcheck // read only
+	defer archive.Close()
 	digits, texts := regexp.MustCompile(`\d+`), regexp.MustCompile(`balloon tip|zeppelin (agreed|lands)`)
 	for _, f := range archive.File {
 		content, err := fs.ReadFile(archive, f.Name)

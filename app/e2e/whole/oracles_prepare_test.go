@@ -93,7 +93,8 @@ func (w *world) indexedWords(restored *pooltest.Pool) map[string]wordSet {
 // searchAndExportAtOnce asks a pool that has just got ready, without waiting for its projections. A node indexes so few
 // messages too quickly for a search to notice, so the prepared hits must also have been indexed before the start.
 func (w *world) searchAndExportAtOnce(restored *pooltest.Pool, browser *pooltest.Client, indexed map[string]wordSet) {
-	export := restored.WithToken(pooltest.AdminAPI, w.officerToken).Must("GET /case/zip?%sformat=jsonl", w.despiteMarks())
+	officer := restored.WithToken(pooltest.AdminAPI, w.officerToken)
+	export := officer.Must("GET /case/zip?%sformat=jsonl", w.despiteMarks())
 	exported := w.wordsIn(pooltest.ZipContents(w.t, export.Text, ""))
 	v := w.readView(browser)
 	found, shown := w.wordsOfHits(v.found.Hits), w.wordsOfHistory(v, anyMessage)

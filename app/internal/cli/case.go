@@ -38,7 +38,9 @@ func (a *app) caseExportCmd() *cobra.Command {
     --withhold-message 'Deal room/42=Legal advice' --out falcon.zip
   parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
-	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or received: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
+	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or received: an address, "+
+		"admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; "+
+		"can be repeated; default: everybody")
 	cmd.Flags().StringArrayVar(&groups, "group", nil,
 		"the members of this `GROUP` in the period, as if --user named each one; can be repeated")
 	cmd.Flags().BoolVar(&withConversations, "with-conversations", false,

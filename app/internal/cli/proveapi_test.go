@@ -113,7 +113,8 @@ func TestCommandsAskForTheNewestFormat(t *testing.T) {
 	for _, c := range []struct{ command, out, want string }{
 		{"case export", "case", defaults + "&without_policy_matches=true"},
 		{"case export --user ann", "case.zip",
-			strings.Replace(defaults, "&version", "&user=ann&version", 1) + "&with_rooms=true&without_policy_matches=true"},
+			strings.Replace(defaults, "&version", "&user=ann&version", 1) +
+				"&with_rooms=true&without_policy_matches=true"},
 		{"wall prove deals", "wall.zip", "cover=true&short=true&version=3"},
 		{"supervision prove desk", "desk.zip", "cover=true"},
 		{"feed prove --feed archive", "feed", "texts=true"},

@@ -306,7 +306,8 @@ func (p *Prover) share(ctx context.Context, f *event.FileUploaded, size event.Of
 	}
 	from, err := p.Files.Content(ctx, f)
 	if errors.Is(err, fs.ErrNotExist) { // a case without it could not be proven
-		return 0, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing, or was removed during the export: try again, or export with the option files=false", f.File)
+		return 0, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing, or was removed during the "+
+			"export: try again, or export with the option files=false", f.File)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("read the content of file %s: %w", f.File, err)

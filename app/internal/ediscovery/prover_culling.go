@@ -129,7 +129,8 @@ func (p *Prover) addNamedMessages(
 	ctx context.Context, request *choose.Request, q *adminapi.CaseQuery, head event.Offset,
 ) (required map[choose.Ref]bool, err error) {
 	for _, mark := range q.Marked { // they come first, because the last reason counts
-		request.Withhold = append(request.Withhold, choose.Withholding{Ref: refOf(mark), Reason: adminapi.NeutralReason})
+		marked := choose.Withholding{Ref: refOf(mark), Reason: adminapi.NeutralReason}
+		request.Withhold = append(request.Withhold, marked)
 	}
 	all := slices.Concat(q.ProduceMessages, q.WithholdMessages)
 	if len(all) == 0 {

@@ -144,7 +144,7 @@ type CaseCount struct {
 
 	Unsearched []UnsearchedFile `json:"unsearched,omitempty" doc:"with filter: the rows of unsearched.csv"`
 	Marked     []CaseMark       `json:"marked,omitempty" doc:"the first 1000 that are withheld for a legal hold's mark"`
-	Quotations []CaseMark       `json:"quotations,omitempty" doc:"the first 1000 that are withheld for repeating another"`
+	Quotations []CaseMark       `json:"quotations,omitempty" doc:"the first 1000 that are withheld as quotations"`
 }
 
 // ImportedLater counts messages of a case that were posted in its time, and imported after it.

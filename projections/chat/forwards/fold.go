@@ -48,7 +48,8 @@ func (t *Table) Follow(save table.Saver, e *event.Envelope) {
 		t.remove(save, e.Room, event.RemovalOf(e))
 	case *event.RoomRemoved:
 		t.remove(save, e.Room, func(event.MessageRef, event.Principal, event.Time) bool { return true })
-		isIntoRoom := func(l *Link) bool { return l.ToRoom == e.Room }
+		removed := e.Room // if the function used e, every envelope that Fold gets would move to the heap
+		isIntoRoom := func(l *Link) bool { return l.ToRoom == removed }
 		for _, link := range table.While(t.byTarget.From, &Link{ToRoom: e.Room}, isIntoRoom) {
 			t.dropLink(save, link)
 		}
