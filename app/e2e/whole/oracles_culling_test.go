@@ -50,7 +50,7 @@ func (w *world) exportAndVerify(text *word, options ...string) {
 	if w.dice.oneIn(2) {
 		command = append(command, "--selected-only=false")
 	}
-	made := w.pool.Run(append(command, "--out", out)...)
+	made := w.pool.RunNewest(append(command, "--out", out)...)
 	w.traceOutcome("an administrator", "parley "+strings.Join(command, " "), made.OK(), made)
 	if !made.OK() && !w.storedMessages()[text] {
 		w.result.counts["skipped: culled exports of an erased or lost message"]++

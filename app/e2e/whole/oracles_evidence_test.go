@@ -128,7 +128,7 @@ func verifyProofs(w *world, complain complaint) {
 		if command[0] == "feed" {
 			out = strings.TrimSuffix(out, ".zip")
 		}
-		made := w.pool.Run(append(command, "--out", out)...)
+		made := w.pool.RunNewest(append(command, "--out", out)...)
 		verdict := w.pool.Verify(out)
 		// A report proves what it finds, even if that is a review that is not complete.
 		isGenuine := verdict.OK() || strings.HasPrefix(verdict.Stdout, "INCOMPLETE: supervision")

@@ -74,7 +74,7 @@ func settingsIn(preview string) []map[string]any {
 
 func (w *world) compareExportOfCommand(p *person, file string, complain complaint) {
 	byAPI := w.admin().Do("GET /case/zip?user=%s", p.name)
-	byCommand := w.pool.Run("case", "export", "--user", p.name, "--out", file)
+	byCommand := w.pool.RunNewest("case", "export", "--user", p.name, "--out", file)
 	written, err := os.ReadFile(file)
 	if byAPI.OK() != (err == nil) {
 		complain(commandExportsOther, "for %s, the API answers %d; the command: %v", p, byAPI.Status, byCommand)

@@ -154,7 +154,7 @@ func compareReadersWithShown(w *world, complain complaint) {
 				continue
 			}
 			way, kind := "download", "Who saw this? lacks a download"
-			if strings.Contains(p.shown[m.file.content], "file_contents") {
+			if strings.Contains(p.shown[m.file.content], "/messages?") { // a search
 				way, kind = "excerpt", "Who saw this? lacks an excerpt"
 			}
 			if !slices.Contains(ways[p], way) {

@@ -57,6 +57,7 @@ func (s *proofSender) restoreBackup() {
 }
 
 func (s *proofSender) becomeTrialCopy() {
+	s.copyOfBucket() // a trial copy does not store the proofs that are still to come
 	s.restoreWithPausedFeeds("--trial")
 	for _, feed := range s.feeds() {
 		if feed.State != "paused" {

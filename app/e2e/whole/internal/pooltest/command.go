@@ -29,6 +29,12 @@ func (p *Pool) Run(arguments ...string) Result {
 	return p.Exec(p.Program, append([]string{"--dir", p.Dir}, arguments...)...)
 }
 
+// RunNewest is Run with this version, as for proofs, which the previous release's command is too old to check.
+func (p *Pool) RunNewest(arguments ...string) Result {
+	p.t.Helper()
+	return p.Exec(p.NewestProgram(), append([]string{"--dir", p.Dir}, arguments...)...)
+}
+
 // MustRun is Run, and ends the test unless the command succeeds.
 func (p *Pool) MustRun(arguments ...string) Result {
 	p.t.Helper()
