@@ -8,6 +8,7 @@ import (
 	"parley/internal/front/filesearch"
 	"parley/internal/text/excerpt"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/files"
 	"parley/search"
 )
@@ -117,6 +118,9 @@ func (t *tally) mayHaveFoundFile(ctx context.Context, scope *event.Disclosure, i
 	withoutIndex := *t.Desk
 	withoutIndex.Search = nil
 	in, err := withoutIndex.SearchFiles(ctx, event.Query{Text: scope.Words, Match: scope.Match})
+	if errors.Is(err, chat.ErrInvalid) {
+		return true, nil // the record of a long list is no query, so it may have found anything
+	}
 	if err != nil {
 		return false, err
 	}

@@ -29,6 +29,7 @@ func TestAThousandTerms(t *testing.T) {
 	for _, text := range []string{"the heron zqone", "zqnone", "an osprey zqtwo"} {
 		r.post(r.alice, text)
 	}
+	withFile := r.post(r.alice, "see this", r.uploadAndAwaitReading("an invoice"))
 	list := termList(1000)
 	check := func(what, got string) {
 		t.Helper()
@@ -50,6 +51,7 @@ func TestAThousandTerms(t *testing.T) {
 			t.Errorf("the export does not state its terms, or warns %q", warningsOf(reply))
 		}
 	}
+	r.officer.Must("GET %s/readers?id=%d", r.path, withFile) // it reads the records of these searches
 	out := filepath.Join(t.TempDir(), "list.zip")
 	if made := r.pool.Run("case", "export", "--filter", list, "--out", out); !made.OK() || !r.pool.Verify(out).OK() {
 		t.Errorf("the export fails or does not verify: %.500s", made.Stderr)
