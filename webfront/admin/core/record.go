@@ -14,6 +14,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/access/gate"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -140,7 +141,7 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 	if !x.sequel {
 		x.Scope.Words = cmp.Or(x.Scope.Words, r.URL.Query().Get("filter")) // so that a removal finds them
 	}
-	scope := storable(x.Scope)
+	scope := a.storable(x.Scope)
 	scope.Route = ask.Route.Path
 	origin := a.OriginOf(ask.Caller, "read", question, why, fmt.Sprint(scope.Rooms, scope.People), a.hour(),
 		fmt.Sprint(ask.Credential), clientAddress(r))
@@ -162,7 +163,12 @@ func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
 const maxScopeList = 5000
 
 // storable returns a scope that the log can store, and that covers the given one: a list that is too long is left out.
-func storable(scope event.Disclosure) event.Disclosure {
+func (a *Server) storable(scope event.Disclosure) event.Disclosure {
+	// Release 0.7 repeats a recorded search in files to find readers, and fails if that search is a long list.
+	isLong := len(scope.Words) > words.MaxQueryBytes || len(words.Split(scope.Words)) > words.MaxQueryTerms
+	if scope.InFiles && isLong && !a.Pool.State().Uses(event.Format08) {
+		scope.InFiles, scope.Match = false, ""
+	}
 	scope.Rooms = slices.Compact(slices.Sorted(slices.Values(scope.Rooms)))
 	if len(scope.Rooms) > maxScopeList {
 		scope.Rooms = nil
