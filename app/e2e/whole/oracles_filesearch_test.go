@@ -61,7 +61,11 @@ func compareFileSearchWithDownloads(w *world, complain complaint) {
 				inHistory[m.file.content] = true
 			}
 		}
-		found := w.wordsIn(p.browser.Do("GET /messages?%s", textQuery(anyOf)).Text, fileContent)
+		inFiles := textQuery(anyOf)
+		if w.isUpgrading() { // her node may have the previous release
+			inFiles += "&file_contents=true"
+		}
+		found := w.wordsIn(p.browser.Do("GET /messages?%s", inFiles).Text, fileContent)
 		if d := differences(found, inHistory); d != "" {
 			complain(userFindsOthers, "for %s, %s", p, d)
 		}
