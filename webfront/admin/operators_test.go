@@ -199,3 +199,13 @@ func TestSearchSeesThroughInvisibleCharacters(t *testing.T) {
 	f.place("Desk", true).say("alice", "the mer\u200bger")
 	f.finds(filter("merger"), "the mer\u200bger")
 }
+
+func TestListWarnsOfALineThatCountsAsOneName(t *testing.T) {
+	f, _ := indexed(t)
+	for list, warns := range map[string]bool{"Falcon, Heron\nosprey": true, "Acme, Inc.\nosprey": false} {
+		got := f.warnings("GET", "/messages/page?filter="+url.QueryEscape(list), "")
+		if strings.Contains(got, "counts as one name") != warns {
+			t.Errorf("%q: %q", list, got)
+		}
+	}
+}

@@ -48,11 +48,14 @@ var (
 	tightNumber = regexp.MustCompile(`^\d{1,4}[.)](["“„«\pL])`)
 	// A line that only divides others.
 	divider = regexp.MustCompile(`^(?:[-–—=_*•` + "`" + `\s]*|(?i:or|and/or))$`)
+	// The end of a name such as "Acme, Inc.". Without its dot, a short one can be a ticker.
+	nameSuffix = regexp.MustCompile(
+		`^(?:(?i:inc|ltd|llc|llp|plc|gmbh)\.?|(?i:co|corp|esq|[js]r|l\.l\.[cp]|l\.p|[ns]\.a)\.|[JS]r)$`)
 
 	// The following patterns are for a words.Outline.
 	separator = regexp.MustCompile(
 		`\s*(?:[,;，；、•\t]\s*(?:(?:and|` + eitherWord + `)(?:\s+|$))?|\s(?:` + eitherWord + `)\s+)`)
-	inName          = regexp.MustCompile(`^[^,]*,\s*\p{Lu}[^,]*$`) // Smith, John
+	afterSurname    = regexp.MustCompile(`^\s*,\s*\p{Lu}`)
 	inNumber        = regexp.MustCompile(`\d(?:,\d{1,3})+\b`)
 	outerOr         = regexp.MustCompile(`^(?:OR|` + eitherWord + `)\s+|\s+(?:OR|` + eitherWord + `)$|[,;]\s*and$`)
 	innerOr         = regexp.MustCompile(`\sOR\s`)
@@ -145,23 +148,32 @@ func isSeveralWords(text string) bool {
 	return !isClosed || strings.ContainsAny(outline, "()") || strings.ContainsFunc(outline, unicode.IsSpace)
 }
 
-// termsOf returns the terms in one of several lines. It keeps a name such as "Acme, Inc." whole, because a part of it
-// would find unrelated messages.
+// termsOf returns the terms in one of several lines. It keeps a name whole, because a part of it would find unrelated
+// messages.
 func termsOf(text string) []string {
 	items := itemsOf(text)
-	isName := len(items) == 2 && inName.MatchString(text)
-	if len(items) < 2 || isName || slices.ContainsFunc(items, isSeveralWords) {
+	if len(items) < 2 || IsNameWithComma(text) || slices.ContainsFunc(items, isSeveralWords) {
 		return alternativesOf(text)
 	}
 	return items
 }
 
-// isNameOrSentence reports whether a text has no operator, and no other separators than commas between words.
-func isNameOrSentence(text string) bool {
-	text = withSeparatorsOutside(text)
+// IsNameWithComma reports whether a text is like "Smith, John" or "Dewey, Howe & Co.". Among several lines that is one
+// term, although its author may mean two.
+func IsNameWithComma(text string) bool {
+	items := itemsOf(text)
+	if len(items) != 2 || isSeveralWords(items[0]) && isSeveralWords(items[1]) || words.FirstOperator(text) != "" {
+		return false
+	}
 	outline, _ := words.Outline(text)
-	return words.FirstOperator(text) == "" && !strings.Contains(outline, `",`) &&
-		len(itemsOf(strings.NewReplacer(",", " ", "，", " ").Replace(text))) == 1
+	rest, isAtStart := strings.CutPrefix(text, items[0])
+	return isAtStart && afterSurname.MatchString(rest) && !strings.Contains(outline, `"`)
+}
+
+// hasCommasBetweenTerms reports whether a line is like "Ash, Elm, Oak".
+func hasCommasBetweenTerms(l line) bool {
+	terms := termsOf(l.text)
+	return len(terms) > 1 && strings.HasPrefix(strings.TrimPrefix(l.text, terms[0]), ",")
 }
 
 // itemsOf returns the parts of a line between its separators, without those that have no word.
@@ -174,10 +186,13 @@ func itemsOf(text string) (items []string) {
 	outline = inNumber.ReplaceAllStringFunc(outline, func(number string) string {
 		return strings.ReplaceAll(number, ",", "0")
 	})
-	start := 0
+	start, lastStart, lastEnd := 0, 0, 0 // of the present part, and of the last item
 	for _, at := range append(separator.FindAllStringIndex(outline, -1), []int{len(text), len(text)}) {
-		if item := text[start:at[0]]; hasWord(item) {
-			items = append(items, item)
+		switch part := text[start:at[0]]; {
+		case len(items) > 0 && nameSuffix.MatchString(part) && strings.TrimSpace(text[lastEnd:start]) == ",":
+			items[len(items)-1], lastEnd = text[lastStart:at[0]], at[0]
+		case hasWord(part):
+			items, lastStart, lastEnd = append(items, part), start, at[0]
 		}
 		start = at[1]
 	}
@@ -293,6 +308,7 @@ func listOf(entries []line) (List, error) {
 	var list List
 	var patterns []string
 	known := map[string]bool{}
+	mayHaveNames := !slices.ContainsFunc(entries, hasCommasBetweenTerms)
 	for _, entry := range entries {
 		bare := strings.TrimRight(outerOr.ReplaceAllString(entry.text, ""), ",;")
 		for _, text := range termsOf(bare) {
@@ -303,7 +319,7 @@ func listOf(entries []line) (List, error) {
 			if len(list.Terms) == MaxListTerms {
 				return List{}, term.refuse(fmt.Errorf("a list can have at most %d terms", MaxListTerms))
 			}
-			if err := checkTerm(text); err != nil {
+			if err := checkTerm(text, mayHaveNames); err != nil {
 				return List{}, term.refuse(err)
 			}
 			if IsPattern(term.text) {
@@ -325,7 +341,8 @@ func listOf(entries []line) (List, error) {
 var errNoWord = errors.New("there is no word to find; add one with a letter or a digit")
 
 // checkTerm also refuses what a single line only warns of, because nobody notices one bad term among hundreds.
-func checkTerm(text string) error {
+// mayHaveNames says that a comma can be a part of a name, because none separates terms in another line.
+func checkTerm(text string, mayHaveNames bool) error {
 	switch {
 	case IsPattern(text):
 		return nil
@@ -335,7 +352,7 @@ func checkTerm(text string) error {
 		return errLongTerm
 	case strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || r < ' ' && r != '\t' }):
 		return errors.New("the term has a damaged character; save the list as UTF-8")
-	case len(itemsOf(text)) > 1 && !isNameOrSentence(text):
+	case len(itemsOf(text)) > 1 && !(mayHaveNames && IsNameWithComma(text)):
 		return errSeveral
 	}
 	intent, err := IntentOf(text)

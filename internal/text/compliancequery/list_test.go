@@ -43,6 +43,10 @@ func TestPastedLists(t *testing.T) {
 		"J. Smith|2.6 release":       {"J. Smith\n2.6 release"},
 		"Acme, Inc.|Smith, John":     {"Acme, Inc.\nSmith, John", "- Acme, Inc.,\n- Smith, John"},
 		"Ash|Elm|Oak|yew|fir":        {"Ash, Elm, Oak\nyew, fir", "Ash; Elm\nOak or yew\nfir"},
+		"Smith, John, Jr.|acme, inc": {"Smith, John, Jr.\nacme, inc"},
+		"Acme, Inc.":                 {"Acme, Inc."},
+		"IBM|CO|SR":                  {"IBM, CO, SR"},
+		`"a b"|Elm|c`:                {"\"a b\", Elm\nc"},
 		"1. Quartal":                 {"1. Quartal\n"},
 		"heron,":                     {"heron,"},
 		"a OR b":                     {"a OR b"},
@@ -91,6 +95,12 @@ func TestRefusedListsNameTheLine(t *testing.T) {
 		"---\n---":                       "no word",
 		"a\n" + strings.Repeat("b ", 33): "at most 32 words",
 
+		"a\nProject Oak, Project Elm": `line 2, "Project Oak, Project Elm": a comma`,
+		"a\nheron, big egret, osprey": "line 2",
+		"a\nheron, big egret":         "line 2",
+		"Ash, Elm, Oak,\nYew, Fir":    `line 2, "Yew, Fir": a comma`,
+		"Acme, Inc., Beta, LLC\nOak":  "line 1",
+
 		"osprey\nProject Oak (aka heron)":   `line 2, "Project Oak (aka heron)": a message would also need`,
 		"No. 1: heron\nNo. 2: osprey":       `line 1, "No. 1: heron": the lines seem to be numbered`,
 		"a\nNo. 7 heron\nNo. 8 osprey":      `line 2, "No. 7 heron": the lines seem to be numbered`,
@@ -127,7 +137,7 @@ func compileList(t testing.TB, terms []string, names *Names) *Query {
 }
 
 func TestALineWithACommaFindsItsWords(t *testing.T) {
-	terms := []string{"Acme, Inc.", "Smith, John", "Dewey, Howe & Co., L.L.P.", "sell now, ask later", "ROE, JANE"}
+	terms := []string{"Acme, Inc.", "Smith, John", "Dewey, Howe & Co., L.L.P.", "van der Berg, Jan", "ROE, JANE"}
 	for _, others := range []int{0, 40} { // a long list has a sieve
 		q := compileList(t, append(numbered("term%d", others), terms...), nil)
 		for _, text := range append([]string{"acme inc", "John Smith"}, terms...) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"parley/internal/admin/adminapi"
@@ -75,6 +76,10 @@ func ReadOperators(w http.ResponseWriter, r *http.Request, q *event.Query) error
 func explainList(w http.ResponseWriter, list compliancequery.List) {
 	AddWarning(w, fmt.Sprintf("the query is a list of %d terms, and finds the messages with any of them",
 		len(list.Terms)))
+	if i := slices.IndexFunc(list.Terms, compliancequery.IsNameWithComma); i >= 0 {
+		AddWarning(w, "a line such as "+plain.Quote(plain.Truncate(list.Terms[i], 100))+" counts as one name, so a "+
+			"message needs all its words. If it is two terms, put each on a line of its own")
+	}
 	for _, term := range list.Terms {
 		if hint := words.Hint(term); hint != "" && !compliancequery.IsPattern(term) {
 			AddWarning(w, "in the term "+plain.Quote(plain.Truncate(term, 100))+", "+hint)
