@@ -47,7 +47,8 @@ func (f *forwardHits) isHit(e *event.Envelope) bool {
 	ref := event.MessageRef{MessageID: m.ID, Offset: e.Offset}
 	forward := forwardInScope{e.Room, event.Posting{MessageRef: ref, By: m.By, At: m.At}}
 	f.forwards = append(f.forwards, forward)
-	if f.terms.Finds(e) || f.shown.finds(forward) {
+	hasTerms := f.terms.Finds(e)
+	if f.shown.finds(forward) || hasTerms { // both, so that no term of an original counts as unused
 		return true
 	}
 	f.missed = append(f.missed, forward)
@@ -111,31 +112,42 @@ func (f *forwardHits) newSearch(originalsOf func(forwardInScope) []event.Origina
 
 // finds reports whether a chain leads from a forward to the terms.
 func (c *chainSearch) finds(forward forwardInScope) bool {
-	visited := map[event.Offset]bool{}
-	if c.follow(forward, visited) {
-		return true
+	if _, isKnown := c.leadsToTerms[forward.Offset]; !isKnown {
+		c.settle(forward)
 	}
-	for version := range visited { // only now, because a circle cuts the search from a single version short
-		c.leadsToTerms[version] = false
-	}
-	return false
+	return c.leadsToTerms[forward.Offset]
 }
 
-func (c *chainSearch) follow(forward forwardInScope, visited map[event.Offset]bool) bool {
-	if found, isKnown := c.leadsToTerms[forward.Offset]; isKnown || visited[forward.Offset] {
-		return found
-	}
-	visited[forward.Offset] = true
-	for _, original := range c.originalsOf(forward) {
-		leadsOn := func(version event.Posting) bool {
-			return c.hits.findsIn(version.Offset) || c.follow(forwardInScope{original.Room, version}, visited)
+// settle decides about a forward and about all undecided versions that it leads to, so that each link is followed once.
+func (c *chainSearch) settle(forward forwardInScope) {
+	var leading []event.Offset // to the terms
+	forwardsOf := map[event.Offset][]event.Offset{}
+	c.leadsToTerms[forward.Offset] = false
+	for steps := []forwardInScope{forward}; len(steps) > 0; steps = steps[1:] {
+		step := steps[0]
+		for _, original := range c.originalsOf(step) {
+			if c.hits.isWithheld(&original) {
+				continue
+			}
+			for _, version := range original.Versions {
+				forwardsOf[version.Offset] = append(forwardsOf[version.Offset], step.Offset)
+				leadsOn, isKnown := c.leadsToTerms[version.Offset]
+				if c.hits.findsIn(version.Offset) || leadsOn {
+					leading = append(leading, step.Offset)
+				}
+				if !isKnown {
+					c.leadsToTerms[version.Offset] = false
+					steps = append(steps, forwardInScope{original.Room, version})
+				}
+			}
 		}
-		if !c.hits.isWithheld(&original) && slices.ContainsFunc(original.Versions, leadsOn) {
-			c.leadsToTerms[forward.Offset] = true
-			return true
+	}
+	for ; len(leading) > 0; leading = leading[1:] {
+		if version := leading[0]; !c.leadsToTerms[version] {
+			c.leadsToTerms[version] = true
+			leading = append(leading, forwardsOf[version]...)
 		}
 	}
-	return false
 }
 
 // addUnread adds to a plan the unread files that only originals have, each with its first forward. The withheld
