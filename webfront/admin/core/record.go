@@ -164,9 +164,7 @@ const maxScopeList = 5000
 
 // storable returns a scope that the log can store, and that covers the given one: a list that is too long is left out.
 func (a *Server) storable(scope event.Disclosure) event.Disclosure {
-	// Release 0.7 repeats a recorded search in files to find readers, and fails if that search is a long list.
-	isLong := len(scope.Words) > words.MaxQueryBytes || len(words.Split(scope.Words)) > words.MaxQueryTerms
-	if scope.InFiles && isLong && !a.Pool.State().Uses(event.Format08) {
+	if scope.InFiles && !a.Pool.State().Uses(event.Format08) && isUnreadableFor07(&scope) {
 		scope.InFiles, scope.Match = false, ""
 	}
 	scope.Rooms = slices.Compact(slices.Sorted(slices.Values(scope.Rooms)))
@@ -179,6 +177,16 @@ func (a *Server) storable(scope event.Disclosure) event.Disclosure {
 	scope.Words = strings.ToValidUTF8(scope.Words, " ")
 	scope.Name = oneLine(scope.Name)
 	return scope
+}
+
+// isUnreadableFor07 reports whether the words of a scope are a list that is not also one valid query. Release 0.7
+// repeats a recorded search in files to find the readers of a message, and would fail.
+func isUnreadableFor07(scope *event.Disclosure) bool {
+	if len(scope.Words) > words.MaxQueryBytes || len(words.Split(scope.Words)) > words.MaxQueryTerms {
+		return true
+	}
+	_, err := words.ParseWithNear(scope.Words, words.Inside) // a pattern can have an unpaired quotation mark
+	return scope.Match == event.MatchBoolean && err != nil
 }
 
 // questionOf returns path and query of a request, as one line. The path is escaped if a name in it could be taken for

@@ -119,7 +119,7 @@ func (t *tally) mayHaveFoundFile(ctx context.Context, scope *event.Disclosure, i
 	withoutIndex.Search = nil
 	in, err := withoutIndex.SearchFiles(ctx, event.Query{Text: scope.Words, Match: scope.Match})
 	if errors.Is(err, chat.ErrInvalid) {
-		return true, nil // the record of a long list is no query, so it may have found anything
+		return true, nil // a recorded list that is too long for one query may have found anything
 	}
 	if err != nil {
 		return false, err
