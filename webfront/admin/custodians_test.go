@@ -114,7 +114,9 @@ func TestHoldOnGroupKeepsWhoeverWasAMember(t *testing.T) {
 
 	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["carol"]}`)
 	f.expectHeld(false, hall, "alice")
-	f.refused(404, chat.CodeNotFound, "PUT", "/holds/H", fmt.Sprintf(`{"user_uri":[%q]}`, set.UserURI[0]))
+	want[objects.Hold](f, 200, "PUT", "/holds/H", fmt.Sprintf(`{"user_uri":[%q]}`, set.UserURI[0]))
+	f.expectHeld(true, hall, "alice")
+	f.refused(404, chat.CodeNotFound, "PUT", "/holds/H", `{"user_uri":["group:ffffffff-0000-4000-8000-000000000000"]}`)
 }
 
 // Somebody who joins a held group after a removal was checked stops the removal.

@@ -217,6 +217,31 @@ func TestRemovedGroupMeansItsMembersDuringThePeriod(t *testing.T) {
 	}
 }
 
+func TestEarlierGroupWithTheSameNameIsNamed(t *testing.T) {
+	f, _ := indexed(t)
+	hall, _ := f.changingDesk()
+	earlier := "group:" + string(f.pool.State().Directory().GroupByName("Desk").ID)
+	want[any](f, 200, "DELETE", "/groups/Desk", "")
+	f.pool.Advance(time.Hour)
+	want[any](f, 201, "POST", "/groups", `{"name":"Desk","members":{"add":["carol"]}}`)
+	const search, hold = "/messages/page?user_uri=group:Desk", `{"with_rooms":false,"user_uri":["group:Desk"%s]}`
+	for _, step := range []struct {
+		method, path, body string
+		warns              bool
+	}{
+		{"GET", search, "", true},
+		{"GET", search + "&user_uri=" + earlier, "", false},
+		{"GET", fmt.Sprint(search, "&start_date=", f.pool.Now()), "", false},
+		{"PUT", "/holds/H", fmt.Sprintf(hold, ""), true},
+		{"PUT", "/holds/H", fmt.Sprintf(hold, `,"`+earlier+`"`), false},
+	} {
+		if got := f.warnings(step.method, step.path, step.body); strings.Contains(got, earlier) != step.warns {
+			t.Errorf("%+v: %q", step, got)
+		}
+	}
+	f.expectHeld(true, hall, "dave")
+}
+
 func TestWarningThatForwardsWaitForTheUpgrade(t *testing.T) {
 	for _, format := range []string{event.PreviousFormat, event.NewestFormat} {
 		f := fixtureOf(t, admintest.NewIn(t, "", format))

@@ -89,6 +89,13 @@ func (r Resolver) Resolve(ctx context.Context, q Question) (Selection, error) {
 	sel.People = slices.Compact(sel.People)
 	sel.Tenures = r.State.People().Find(sel.People...)
 	sel.Notes = append(sel.Notes, Notes(LeftOut(r.State, sel.People, names))...)
+	if !q.PresentMembers {
+		notes, err := NotesOnEarlierGroups(r.State, history, slices.Concat(named, sel.People), q.Period)
+		if err != nil {
+			return Selection{}, err
+		}
+		sel.Notes = append(sel.Notes, notes...)
+	}
 	sel.Notes = append(sel.Notes, misdatedNotes(r.State, sel.Tenures)...)
 	if q.HasConversations() {
 		sel.Conversations, err = r.Conversations(ctx, sel.Tenures)

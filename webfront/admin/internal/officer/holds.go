@@ -157,7 +157,12 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		}
 		core.AddWarnings(w, core.ForwardWarnings(s))
 		if asked.UserURI != nil {
-			core.AddWarnings(w, leftOutOfHold(s, &next, *asked.UserURI))
+			notes, err := custodians.NotesOnEarlierGroups(s, a.Recipients().Memberships(r.Context(), s),
+				next.Authors(s.People()), event.Period{Since: cmd.Info.From, Until: cmd.Info.To})
+			if err != nil {
+				return err
+			}
+			core.AddWarnings(w, append(leftOutOfHold(s, &next, *asked.UserURI), notes...))
 		}
 		if core.AsksWhatIf(r) {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
@@ -175,12 +180,20 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	return core.RetryConflict(r.Context(), revision, change)
 }
 
-// replaceRemovedGroups returns a change in which the members during the hold's period stand for the names of removed
-// groups, because a hold cannot get a group that does not exist.
+// replaceRemovedGroups returns a change in which the members during the hold's period stand for the removed groups
+// that it adds, because a hold cannot get a group that does not exist.
 func (a *API) replaceRemovedGroups(ctx context.Context, w http.ResponseWriter, s *chat.State, hold string,
 	c objects.HoldChange,
 ) (*objects.HoldChange, error) {
-	isUnknown := func(name string) bool { return custodians.NamesUnknownGroup(s, name) }
+	stored, _ := s.Holds().Hold(hold)
+	isUnknown := func(name string) bool {
+		group := event.Principal(objects.Lower(strings.TrimSpace(name)))
+		if id, isGroup := group.Group(); isGroup && event.IsGUID(string(id)) {
+			isHeld := !stored.Released && slices.Contains(stored.Info.Authors, group)
+			return s.Directory().Group(id) == nil && !isHeld
+		}
+		return custodians.NamesUnknownGroup(s, name)
+	}
 	if c.UserURI == nil || !slices.ContainsFunc(*c.UserURI, isUnknown) {
 		return &c, nil
 	}
