@@ -27,9 +27,9 @@ func contentPolicies() []Verb {
 		{Name: "encoding", Value: "CODE PAGE",
 			Help: "code page of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252"},
 		{Name: "operators", Kind: Flag,
-			Help: "let a line combine words and phrases with AND, OR, NOT and NEAR/5; a new policy does"},
+			Help: "let a line combine words and phrases with AND, OR, NOT and NEAR/5; on in a new policy"},
 		{Name: "exact-case", Kind: Flag, Help: "match words and phrases only in their own case, as for tickers"},
-		{Name: "files", Kind: Flag, Help: "also check the contents of uploaded files; a new policy does"},
+		{Name: "files", Kind: Flag, Help: "also check the contents of uploaded files; on in a new policy"},
 		{Name: "unreadable", Value: "ACTION", Values: []string{"allow", "flag-documents", "flag", "block"},
 			Help: "what happens to a file that cannot be read completely; " +
 				"flag-documents, as in a new policy, lets pictures, sound and video pass"},
