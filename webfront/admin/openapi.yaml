@@ -274,6 +274,11 @@ components:
           description: files of other timelines for these events
           format: int64
           type: integer
+        skipped:
+          description: directories and files that were not checked
+          items:
+            type: string
+          type: array
       type: object
     Attempt:
       properties:

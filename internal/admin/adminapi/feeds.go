@@ -230,6 +230,7 @@ type NodeArchive struct {
 type ArchiveStock struct {
 	Dirs           []string       `json:"dirs,omitempty" doc:"the present directory first"`
 	Foreign        []string       `json:"foreign,omitempty" doc:"files that no feed has delivered"`
+	Skipped        []string       `json:"skipped,omitempty" doc:"directories and files that were not checked"`
 	Deliverers     []event.NodeID `json:"deliverers,omitempty" doc:"the nodes whose files are here"`
 	OtherTimelines int            `json:"other_timelines,omitempty" doc:"files of other timelines for these events"`
 }

@@ -55,6 +55,7 @@ func (r Range) overlaps(other Range) bool { return r.First <= other.Last && othe
 type Stock struct {
 	Dirs           []string       // the present one first
 	Foreign        []string       // files that no feed has delivered
+	Skipped        []string       // directories and files of file servers, file managers and other destinations
 	Deliverers     []event.NodeID // the nodes whose files are here
 	OtherTimelines int            // files of other timelines for the events of the proof
 }
@@ -68,9 +69,9 @@ func (w *Watch) TakeStock(ctx context.Context, settings Settings, events Range, 
 		return Stock{}, err
 	}
 	listings, err := w.listDirectories(ctx, settings.Dir)
-	outOfTheWay := make([][]string, len(listings))
+	outOfTheWay, skipped := make([][]string, len(listings)), make([][]string, len(listings))
 	for i := range listings {
-		outOfTheWay[i] = findOutOfTheWay(ctx, &listings[i])
+		outOfTheWay[i], skipped[i] = findOutOfTheWay(ctx, &listings[i])
 	}
 	if err == nil {
 		err = catchUp()
@@ -97,6 +98,11 @@ func (w *Watch) TakeStock(ctx context.Context, settings Settings, events Range, 
 		w.findForeignCopies(l, w.findForeign(ctx, l))
 		isTemporary := func(name string) bool { return w.isTemporary(ctx, l, name) }
 		stock.Foreign = append(stock.Foreign, slices.DeleteFunc(outOfTheWay[i], isTemporary)...)
+		isGone := func(name string) bool {
+			_, err := os.Lstat(filepath.Join(l.dir, name))
+			return os.IsNotExist(err)
+		}
+		stock.Skipped = append(stock.Skipped, slices.DeleteFunc(skipped[i], isGone)...)
 	}
 	for _, f := range w.survey.Wrong {
 		stock.Foreign = append(stock.Foreign, f.Name)

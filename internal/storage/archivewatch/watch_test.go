@@ -113,10 +113,13 @@ func TestEveryReceiptIsExpectedUntilItIsRetired(t *testing.T) {
 func TestStockHasTheFilesThatAreOutOfTheWay(t *testing.T) {
 	a := newArchive(t)
 	delivered := a.deliver("xml", "a message")
-	foreign := []string{".hidden", "files/.hidden", "more/deeper/" + delivered, "more/notes.txt", "notes.txt"}
+	foreign := []string{".hidden", ".more/notes.txt", "files/.hidden", "files/.more/notes.txt",
+		"more/deeper/" + delivered, "more/notes.txt", "notes.txt"}
+	skipped := []string{"._notes.txt", ".nfs000000000123", markName + ".n1.probe.tmp", ".snapshot/", "Thumbs.db",
+		"lost+found/", "other/"}
 	for _, name := range append([]string{
-		markName, markName + ".n1.probe.tmp", "." + delivered + ".n2.tmp", ".nfs000000000123", ".DS_Store",
-		".snapshot/" + delivered, "lost+found/#12", "other/" + markName, "other/backup",
+		markName, markName + ".n1.probe.tmp", "." + delivered + ".n2.tmp", ".nfs000000000123", "._notes.txt",
+		"Thumbs.db", ".snapshot/" + delivered, "lost+found/#12", "other/" + markName, "other/backup",
 	}, foreign...) {
 		a.must(os.MkdirAll(filepath.Dir(a.path(name)), 0o700), os.WriteFile(a.path(name), nil, 0o600))
 	}
@@ -125,6 +128,9 @@ func TestStockHasTheFilesThatAreOutOfTheWay(t *testing.T) {
 	a.must(err)
 	if slices.Sort(stock.Foreign); !slices.Equal(stock.Foreign, foreign) {
 		t.Errorf("got %q, want %q", stock.Foreign, foreign)
+	}
+	if slices.Sort(stock.Skipped); !slices.Equal(stock.Skipped, skipped) {
+		t.Errorf("it has skipped %q, want %q", stock.Skipped, skipped)
 	}
 }
 

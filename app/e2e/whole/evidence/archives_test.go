@@ -124,6 +124,16 @@ func TestTamperedArchiveIsNotProven(t *testing.T) {
 			must(t, os.WriteFile(path, original, 0o600))
 		}
 	}
+	hidden, snapshots := filepath.Join(s.archiveDir(), ".more"), filepath.Join(s.archiveDir(), ".snapshot")
+	must(t, os.Mkdir(hidden, 0o700))
+	must(t, add(filepath.Join(hidden, "notes.txt")))
+	s.wantVerdict("jsonl", "notes.txt")
+	must(t, os.Rename(hidden, snapshots))
+	made := s.pool.MustRun("feed", "prove", "--feed", "jsonl", "--out", t.TempDir())
+	_, status := s.download(s.pool.Admin(), "/feeds/jsonl/proof/zip", "")
+	if !strings.Contains(made.Stderr, ".snapshot/") || !strings.Contains(status.Warning, ".snapshot/") {
+		t.Errorf("the skipped directory is not named: %v, %+v", made, status)
+	}
 	s.wantVerdict("jsonl", "")
 	s.wantVerdict("csv", "")
 	pooltest.Until(t, "the end of the damage", func() bool {

@@ -283,12 +283,12 @@ func (f *remoteFile) Read(p []byte) (int, error) {
 
 // reportRest reports the files without a receipt, and the nodes that could not look for such files.
 func (d *directoryCheck) reportRest() error {
-	foreign, skipped := map[string]bool{}, 0
+	foreign, otherTimelines := map[string]bool{}, 0
 	for _, k := range d.keepers {
 		for _, name := range k.stock.Foreign {
 			foreign[name] = true
 		}
-		skipped = max(skipped, k.stock.OtherTimelines)
+		otherTimelines = max(otherTimelines, k.stock.OtherTimelines)
 		if !d.isUnreached(k) {
 			continue
 		}
@@ -308,10 +308,30 @@ func (d *directoryCheck) reportRest() error {
 			return err
 		}
 	}
-	if skipped == 0 {
+	if err := d.reportSkipped(); err != nil || otherTimelines == 0 {
+		return err
+	}
+	return d.tell(adminapi.BucketLine{OtherTimelines: otherTimelines})
+}
+
+// reportSkipped names the places in which an added file would not be found.
+func (d *directoryCheck) reportSkipped() error {
+	const mostNamed = 20
+	var names []string
+	for _, k := range d.keepers {
+		names = append(names, k.stock.Skipped...)
+	}
+	if len(names) == 0 {
 		return nil
 	}
-	return d.tell(adminapi.BucketLine{OtherTimelines: skipped})
+	slices.Sort(names)
+	names = slices.Compact(names)
+	list := fmt.Sprintf("%+q", names[:min(len(names), mostNamed)])
+	if len(names) > mostNamed {
+		list += fmt.Sprintf(" and %d more", len(names)-mostNamed)
+	}
+	return d.tell(adminapi.BucketLine{Note: "not checked, and not in the proof, because they seem to belong to a " +
+		"file server, a file manager or another destination: " + list})
 }
 
 // send reads a file to its end, and gives it to the reader unless that has it already.
