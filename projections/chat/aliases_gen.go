@@ -1716,6 +1716,28 @@ func (s *State) KeepsOfOriginals(room event.RoomID) []event.Keep {
 	return s.state.KeepsOfOriginals(room)
 }
 
+// KeptOriginals returns at most limit ascending ranges of events that contain the originals of all recorded forwards
+// that the active holds keep. It reads all forwards.
+func (s *State) KeptOriginals(limit int) []event.OffsetRange {
+	return s.state.KeptOriginals(limit)
+}
+
+// LastingKeeps is Keeps without what the holds keep only until the missing forwards are recorded. It is for telling
+// people what is held, and must not decide what is erased. The room need not exist.
+func (s *State) LastingKeeps(room event.RoomID) []event.Keep {
+	return s.state.LastingKeeps(room)
+}
+
+// KnowsEarlierForwards reports whether the pool records forwards, and has searched all older messages for links.
+func (s *State) KnowsEarlierForwards() bool {
+	return s.state.KnowsEarlierForwards()
+}
+
+// HoldNotice says why the legal holds keep more than they cover during an upgrade. It is empty at other times.
+func (s *State) HoldNotice() string {
+	return s.state.HoldNotice()
+}
+
 // KeepsAt returns all that is kept in a room at a time: by holds, and by the shortest retention.
 func (s *State) KeepsAt(room event.RoomID, now event.Time) []event.Keep {
 	return s.state.KeepsAt(room, now)

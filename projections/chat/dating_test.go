@@ -405,10 +405,10 @@ func TestHoldKeepsWhatAWrongClockDatedAfterItsEnd(t *testing.T) {
 			&event.UserCreated{User: datedUser, Info: event.UserInfo{Enabled: true}})
 		kept := func(o event.Offset) bool {
 			covers := func(k event.Keep) bool { return k.Covers(o, datedUser, dated) }
-			return slices.ContainsFunc(l.s.Keeps(datedRoom), covers)
+			return slices.ContainsFunc(l.s.LastingKeeps(datedRoom), covers)
 		}
 		if kept(offset) != c.keeps || kept(l.s.Offset()+1) {
-			t.Errorf("%s: event %d of %s, and the hold keeps %+v", name, offset, dated, l.s.Keeps(datedRoom))
+			t.Errorf("%s: event %d of %s, and the hold keeps %+v", name, offset, dated, l.s.LastingKeeps(datedRoom))
 		}
 	}
 }

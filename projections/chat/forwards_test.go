@@ -2,9 +2,12 @@ package chat
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
+	"parley/projections/chat/holds"
 )
 
 // A forward that comes between the check of a room and its removal keeps its original, also before that is looked up.
@@ -33,4 +36,77 @@ func TestUnresolvedForwardStopsRemovalOfRoom(t *testing.T) {
 	if _, _, err := p.do(admin, &RemoveRoom{ID: research, Look: look}); err == nil || AsRefusal(err).Rule != RuleHold {
 		t.Errorf("the removal of the original's room gives %v", err)
 	}
+}
+
+// The commands are those of a node of release 0.7, which has found that the hold covers no message of the room.
+func TestLeaderErasesNothingUnderAHoldBeforeForwardsAreRecorded(t *testing.T) {
+	o := newOffice(t)
+	o.goBackTo(event.PreviousFormat)
+	onDan := event.HoldInfo{Reason: "letter", Authors: []event.Principal{user("dan")}}
+	o.must(admin, &SetHold{Hold: "Inquiry", Info: onDan})
+	hold, _ := o.s.Holds().Hold("Inquiry")
+	look := Look{To: 3, Periods: o.s.Offset(), Holds: []Seen{{Hold: hold.Name, Revision: hold.Revision}}}
+	posted := o.s.At()
+	o.now += 102 * holds.Day
+	erasing := []Command{
+		&RemoveMessages{Room: o.desk, Messages: o.posts[:1], Facts: []Fact{{By: user("cat"), At: posted}}},
+		&ClearRoom{Room: o.desk, Until: posted, Look: look},
+		&RemoveRoom{ID: o.desk, Look: look},
+	}
+	purge := &PurgeMessages{Room: o.desk, First: o.posts[0], Last: o.posts[2], Until: posted}
+	decide := func(c Command) (Decision, error) { return Decide(o.s, Request{Origin: admin, Command: c}, o.env()) }
+
+	for _, c := range erasing {
+		_, err := decide(c)
+		if err == nil || AsRefusal(err).Rule != RuleHold || !strings.Contains(err.Error(), "pool upgrade finish") {
+			t.Errorf("%T gives %v", c, err)
+		}
+	}
+	if d, err := decide(purge); err != nil || len(d.Events) > 0 {
+		t.Errorf("a purge gives %v, %v", d.Events, err)
+	}
+
+	epoch := o.s.Holds().Epoch()
+	o.raiseTo(event.NewestFormat)
+	o.must(admin, &chatcmd.RecordForwards{Seen: o.s.Offset(), Scanned: o.s.Offset()})
+	if o.s.Holds().Epoch() == epoch {
+		t.Error("the jobs that have waited do not learn that the hold keeps less")
+	}
+	for _, c := range append(erasing, purge) {
+		if d, err := decide(c); err != nil || len(d.Events) == 0 {
+			t.Errorf("after the upgrade, %T gives %v, %v", c, d.Events, err)
+		}
+	}
+}
+
+func TestRetirementSparesTheOriginalOfAHeldForward(t *testing.T) {
+	o := newOffice(t)
+	original := o.posts[1]
+	posting := event.Posting{MessageRef: original, By: user("cat"), At: o.s.At()}
+	retire := o.retirement()
+	o.must(admin, &CutFeed{Feed: "vault", Epoch: 1, First: 3, Last: original.Offset})
+	o.must(admin, &ReceiptFeed{Receipt: event.FeedReceipt{Feed: "vault", Epoch: 1, First: 3, Last: original.Offset}})
+	expect := func(last event.Offset, why string) {
+		t.Helper()
+		retire.Last = last
+		_, err := Decide(o.s, Request{Origin: admin, Command: retire}, o.env())
+		if (err == nil) != (why == "") || err != nil && !strings.Contains(err.Error(), why) {
+			t.Errorf("up to event %d: got %v, want %q", last, err, why)
+		}
+	}
+	o.now += holds.Day
+	o.must(admin, &SetHold{Hold: "Inquiry", Info: event.HoldInfo{From: retire.Until + 1}})
+	expect(original.Offset, "")
+
+	found := chatcmd.OriginalLookup{Room: o.desk, ID: original.MessageID, First: original.MessageID,
+		Versions: []event.Posting{posting}, Seen: o.s.Offset(), LastMessage: 3}
+	link := fmt.Sprintf("https://chat.example.com/#%s/%d", o.desk, original.MessageID)
+	o.must(as("cat"), &Post{Room: o.desk, Text: link, Originals: []chatcmd.OriginalLookup{found}})
+	expect(original.Offset, "keeps a forward")
+	expect(original.Offset-1, "")
+
+	o.must(as("cat"), &Post{Room: o.desk, Text: link}) // its original is not looked up yet
+	expect(2, "the job forwards")
+	o.goBackTo(event.PreviousFormat)
+	expect(2, "pool upgrade finish")
 }

@@ -3,6 +3,7 @@ package admin_test
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -52,10 +53,30 @@ func (f *fixture) openRoom(name string) event.RoomID {
 // expectHeld checks whether a legal hold refuses to remove what a user wrote in a room.
 func (f *fixture) expectHeld(held bool, room event.RoomID, user string) {
 	f.t.Helper()
+	if f.pool.State().HoldNotice() != "" { // every removal is refused
+		if covered := f.isCovered(room, user); covered != held {
+			f.t.Errorf("messages of %s during an upgrade: want covered = %t", user, held)
+		}
+		return
+	}
 	w := f.do("POST", "/rooms/"+string(room)+"/messages/remove?what_if=true", `{"user_uri":["`+user+`"],"remove":true}`)
 	if refused := strings.Contains(w.Body.String(), `"H1"`); refused != held || !refused && w.Code != 200 {
 		f.t.Errorf("messages of %s: want held = %t, got %d %s", user, held, w.Code, w.Body)
 	}
+}
+
+// isCovered reports whether a hold covers a message of a user, apart from the upgrade.
+func (f *fixture) isCovered(room event.RoomID, user string) bool {
+	keeps := f.pool.State().LastingKeeps(room)
+	for offset := event.Offset(1); offset <= f.head(); offset++ {
+		e := f.at(offset)
+		m, isMessage := event.MessageOf(&e)
+		covers := func(k event.Keep) bool { return k.Covers(offset, m.By, m.At) }
+		if isMessage && e.Room == room && m.By == userOrigin(user).By && slices.ContainsFunc(keeps, covers) {
+			return true
+		}
+	}
+	return false
 }
 
 // raiseToNewestFormat also ends the search for stored forwards, during which each hold keeps all older messages.

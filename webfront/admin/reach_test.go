@@ -247,14 +247,11 @@ func TestWarningThatForwardsWaitForTheUpgrade(t *testing.T) {
 		f := fixtureOf(t, admintest.NewIn(t, "", format))
 		f.town()
 		f.write(f.openRoom("Hall"), "bob", "falcon")
-		const preview, removal = "/rooms/Hall/messages/remove?what_if=true", `{"user_uri":["bob"],"remove":true}`
 		for _, step := range []struct {
 			method, path, body string
 			warns              bool
 		}{
-			{"POST", preview, removal, false},
 			{"PUT", "/holds/H", `{"user_uri":["alice"],"with_rooms":false}`, true},
-			{"POST", preview, removal, true},
 			{"GET", "/messages?filter=falcon", "", true},
 			{"GET", "/messages/page?filter=falcon", "", true},
 			{"GET", "/messages/page", "", false},
@@ -265,5 +262,47 @@ func TestWarningThatForwardsWaitForTheUpgrade(t *testing.T) {
 				t.Errorf("%s, %s %s: %q", format, step.method, step.path, warnings)
 			}
 		}
+	}
+}
+
+// Before forwards are recorded, any message can be the original of a held one.
+func TestHoldsKeepAllMessagesUntilTheUpgradeIsFinished(t *testing.T) {
+	f := fixtureOf(t, admintest.NewIn(t, "", event.PreviousFormat))
+	f.town()
+	hall := f.openRoom("Hall")
+	f.write(hall, "bob", "falcon")
+	const removal, advice = `{"user_uri":["bob"],"remove":true}`, "pool upgrade finish"
+	want[any](f, 200, "POST", "/rooms/Hall/messages/remove?what_if=true", removal)
+	want[any](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"],"with_rooms":false}`)
+
+	for _, request := range [][3]string{
+		{"POST", "/rooms/Hall/messages/remove", removal},
+		{"POST", "/rooms/Hall/clear", `{"end_date":"2200-01-01T00:00:00Z"}`},
+		{"DELETE", "/rooms/Hall", ""},
+	} {
+		refused := f.refused(409, chat.CodeConflict, request[0], request[1], request[2])
+		if refused.Rule != chat.RuleHold || !strings.Contains(refused.Detail, advice) {
+			t.Errorf("%s: %+v", request, refused)
+		}
+	}
+	removals := func() (count int) {
+		for offset := range f.head() {
+			if e := f.at(offset + 1); e.Kind() == event.KindMessagesRemoved {
+				count++
+			}
+		}
+		return count
+	}
+	if warnings := f.warnings("POST", "/users/bob/erase", "{}"); !strings.Contains(warnings, advice) {
+		t.Errorf("`user erase` warns: %q", warnings)
+	}
+	job := f.leaderJob()
+	if f.runJob(job); removals() > 0 {
+		t.Error("`user erase` does not wait")
+	}
+
+	f.raiseToNewestFormat()
+	if f.runJob(job); removals() == 0 {
+		t.Error("`user erase` does not continue after the upgrade")
 	}
 }

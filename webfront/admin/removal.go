@@ -242,7 +242,8 @@ func (x *removal) lists(ctx context.Context, s *chat.State, from, to uint64) (re
 		part := fmt.Sprintf("%d to %d", c.Messages[0].Offset, c.Messages[len(c.Messages)-1].Offset)
 		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, part), Command: c})
 	}
-	return reqs, cmp.Or(early.Refusal("remove messages of room", x.room.ID), held.Refusal("remove messages of room", x.room.ID))
+	const what = "remove messages of room"
+	return reqs, cmp.Or(early.Refusal(what, x.room.ID), held.Refusal(what, x.room.ID, s.HoldNotice()))
 }
 
 func (x *removal) erasing(commands []*chat.EraseTexts) (reqs []chat.Request) {
@@ -313,9 +314,6 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		return held
 	}
 	x.warn(w)
-	if !x.hide {
-		core.WarnOfUnheldOriginals(w, r, x.s)
-	}
 	warnOfProtectedSearches(w, "a legal hold", keptByHold)
 	warnOfProtectedSearches(w, "a minimum retention", keptByRetention)
 	warnOfErasedWords(w, words)

@@ -18,7 +18,7 @@ func (a *API) look(ctx context.Context, s *chat.State, c chat.Command) error {
 }
 
 func (a *API) checkUploadsNotHeld(ctx context.Context, s *chat.State, room event.RoomID) error {
-	keeps := s.Keeps(room)
+	keeps := s.LastingKeeps(room) // an upload is no original
 	if len(keeps) == 0 {
 		return nil
 	}

@@ -51,7 +51,7 @@ func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _
 		return chat.Refuse(chat.CodeNotFound, "nobody has had the address %s", order.User.Address())
 	}
 	command := (*chatcmd.OrderErasure)(order)
-	core.WarnOfUnheldOriginals(w, r, a.Pool.State())
+	core.WarnOfWideHolds(w, s)
 	if core.AsksWhatIf(r) {
 		would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: command}, a.core.TrialEnv())
 		if err != nil {

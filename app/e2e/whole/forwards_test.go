@@ -408,6 +408,8 @@ func TestUpgradeRecordsEarlierForwards(t *testing.T) {
 	s.post("bob", s.sales, "look "+linkTo(s.research, ids["mixed"]))
 	s.pool.Admin().Must(`PATCH /rooms/Research {"members":{"set":["ann","cat"]}}`)
 	s.holdSales()
+	s.expectKept("an original before the upgrade is finished", ids["falcon"], true)
+	s.expect("`user erase` before then", s.pool.MustRun("user", "erase", "ann", "--what-if"), "pool upgrade finish")
 	s.pool.MustRun("pool", "upgrade", "finish", "--force")
 	s.pool.ForgetPrevious()
 	pooltest.Until(t, "the end of the scan", func() bool { return len(s.pool.Events(1, "kind=forwards_recorded")) > 0 })

@@ -62,7 +62,7 @@ func forward(w *world, m *message) {
 func holdForward(w *world, m *message) {
 	author := w.somebodyIn(m.room)
 	f := w.forwardTo(w.otherRoomOf(author, m.room), author, m)
-	if f == nil || !f.couldRead || w.isUpgrading() {
+	if f == nil || !f.couldRead || w.isUpgrading() { // a leader of the previous release would erase the original
 		return
 	}
 	name := fmt.Sprint("hold", w.step.number)

@@ -52,6 +52,11 @@ func (w *world) comparePreview(c previewedChange) {
 	if !w.asks("preview") {
 		return
 	}
+	if w.isUpgrading() && len(w.holds) > 0 && len(w.placesWithout(w.pool.NewestProgram())) > 0 &&
+		erases.MatchString(c.request) {
+		w.result.counts["skipped: previews of a node whose holds may keep less than the leader's"]++
+		return
+	}
 	events := w.pool.Events(c.before + 1)
 	erasesPerson := strings.HasPrefix(c.request, "POST /users/") && strings.Contains(c.request, "/erase")
 	if slices.ContainsFunc(events, func(e pooltest.Event) bool {
@@ -121,6 +126,7 @@ func isAutomaticChange(e pooltest.Event) bool {
 
 var (
 	removes          = regexp.MustCompile(`/messages/remove|/clear |^room rm`)
+	erases           = regexp.MustCompile(removes.String() + `|^DELETE /rooms/|^message rm|/purge |/erase`)
 	automaticChanges = regexp.MustCompile(`purged|user_changed|removed|erased|crossing|hold_resolved|review`)
 	// chosenAnew finds what a change does not take over from its preview: GUIDs, the present time, and random seeds.
 	chosenAnew = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|T[\d:]+\.\d+Z|[0-9a-f]{64}`)

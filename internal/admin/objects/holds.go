@@ -243,7 +243,7 @@ func (e *Env) Look(ctx context.Context, s *chat.State, c chat.Command, now event
 			}
 		}
 	}
-	if err := cmp.Or(early.Refusal(what, id), held.Refusal(what, id)); err != nil {
+	if err := cmp.Or(early.Refusal(what, id), held.Refusal(what, id, s.HoldNotice())); err != nil {
 		return err
 	}
 	look.To, look.Periods = room.LastMessage, s.Offset()

@@ -153,6 +153,7 @@ func (h *Holder) plan(ctx context.Context, s *chat.State, fd *chat.Feed) error {
 	if err := h.ledger.read(ctx, h.Archive, h.Feed, fd.HoldStep); err != nil || fd.At == 0 {
 		return err
 	}
+	h.scope.findOriginals(s, h.Archive.Now(), h.Rest)
 	covered, err := h.scope.covered(ctx, h.Archive, s, fd)
 	if err != nil {
 		return err

@@ -173,6 +173,73 @@ func TestHoldCoversTheDeliveriesOfItsPeriod(t *testing.T) {
 	}
 }
 
+// lastMessage returns what a node finds of the last event, which is a post of Alice.
+func (p *pool) lastMessage() chatcmd.OriginalLookup {
+	s := p.State()
+	room, _ := s.Room(adaptertest.Lobby)
+	ref := event.MessageRef{MessageID: room.LastMessage, Offset: s.Offset()}
+	return chatcmd.OriginalLookup{Room: room.ID, ID: ref.MessageID, First: ref.MessageID, Seen: ref.Offset,
+		LastMessage: ref.MessageID, Versions: []event.Posting{{MessageRef: ref, By: adaptertest.Alice, At: s.At()}}}
+}
+
+func TestHoldCoversTheOriginalsOfItsForwards(t *testing.T) {
+	p := newPool(t, &jsonl.Kind)
+	h := p.holder("n1")
+	h.Rest = time.Minute
+	p.Now = func() time.Time { return p.State().At().UTC() }
+	// post delivers a message, and then another one.
+	post := func(originals ...chatcmd.OriginalLookup) (chatcmd.OriginalLookup, event.FeedReceipt) {
+		text := "look"
+		for _, original := range originals {
+			text += fmt.Sprintf(" https://chat.test/#%s/%d", original.Room, original.ID)
+		}
+		p.alice(&chat.Post{Room: adaptertest.Lobby, Text: text, Originals: originals})
+		posted := p.lastMessage()
+		p.cut(0)
+		receipt := p.finish()
+		p.deliver()
+		return posted, receipt
+	}
+	p.deliver()
+	first, withFirst := post()
+	unheld, _ := post()
+	later, withLater := post()
+	middle, withMiddle := post(first)
+	post(unheld)
+	forward, withForward := post(middle)
+	at := forward.Versions[0].At
+	p.hold("A", event.HoldInfo{From: at, To: at})
+	p.sync(h)
+	p.expectHeld("a forward of a forward", p.objectsOf(withFirst, withMiddle, withForward)...)
+
+	p.release("A")
+	p.hold("B", event.HoldInfo{From: p.State().At() + event.Time(time.Hour)})
+	p.sync(h)
+	p.expectHeld("after the release")
+	p.world.Wait(time.Hour)
+	p.alice(&chat.Post{Room: adaptertest.Lobby, Text: fmt.Sprintf("https://chat.test/#%s/%d", later.Room, later.ID),
+		Originals: []chatcmd.OriginalLookup{later}})
+	p.sync(h)
+	p.expectHeld("a new forward that is not delivered yet", p.objectsOf(withLater)...)
+}
+
+func TestHoldCoversAllDeliveriesUntilEarlierForwardsAreRecorded(t *testing.T) {
+	w, _ := adaptertest.Scene()
+	w.RaiseFormat(event.PreviousFormat)
+	p := &pool{world: w}
+	p.hold("A", event.HoldInfo{From: 1000, To: 2000})
+	expect := func(when string, want holdPeriod) {
+		if got := new(scope).periods(w.State()); !slices.Equal(got, []holdPeriod{want}) {
+			t.Errorf("%s: %+v", when, got)
+		}
+	}
+	expect("during the upgrade", holdPeriod{})
+	w.RaiseFormat(event.NewestFormat)
+	expect("during the search for links", holdPeriod{})
+	p.do(&chatcmd.RecordForwards{Seen: w.Head(), Scanned: w.Head()})
+	expect("afterwards", holdPeriod{from: 1000, to: 2000})
+}
+
 // In a backlog, the proof of a delivery is named after a later one.
 func TestHoldReachesTheCommonProofOfABacklog(t *testing.T) {
 	p := newPool(t, &jsonl.Kind)

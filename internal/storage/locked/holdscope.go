@@ -3,6 +3,7 @@ package locked
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -11,12 +12,16 @@ import (
 
 // A delivery mixes rooms and people, and so does its proof. So only the period of a legal hold decides what the hold
 // covers in a bucket: one unbroken run of deliveries. A message can link to a file that was shared long before, so the
-// run of shared files starts with the first one.
+// run of shared files starts with the first one. The originals of held forwards add runs of their own.
 
-// holdPeriod is the part of a legal hold that counts for a bucket.
+// maxRunsOfOriginals bounds the cost of comparing sets of positions. Beyond it, the closest runs are joined.
+const maxRunsOfOriginals = 128
+
+// holdPeriod is the part of a legal hold that counts for a bucket, or a range of events with held originals.
 type holdPeriod struct {
 	from, to   event.Time // 0: open
 	fromOffset event.Offset
+	toOffset   event.Offset // only of originals
 	misdated   event.Offset // the events up to here are not after the period, whatever their dates
 }
 
@@ -32,6 +37,34 @@ type reach struct {
 type scope struct {
 	reaches     map[holdPeriod]*reach
 	corrections int // of the clock; another one can move events into a period
+
+	originals      []event.OffsetRange // of the held forwards
+	originalsEpoch event.Offset        // of the holds, when they were found
+	originalsUntil time.Time           // when to look for new forwards, which leave the epoch as it is
+}
+
+// findOriginals reads all forwards. So it does that only once in a rest, unless the holds change.
+func (sc *scope) findOriginals(s *chat.State, now time.Time, rest time.Duration) {
+	if epoch := s.Holds().Epoch(); epoch != sc.originalsEpoch || !now.Before(sc.originalsUntil) {
+		sc.originals, sc.originalsEpoch, sc.originalsUntil = s.KeptOriginals(maxRunsOfOriginals), epoch, now.Add(rest)
+	}
+}
+
+// periods returns what the active holds cover. A period may be listed twice.
+func (sc *scope) periods(s *chat.State) (all []holdPeriod) {
+	if s.Holds().AnyActive() && !s.KnowsEarlierForwards() { // any delivery may have an original
+		return []holdPeriod{{}}
+	}
+	for hold := range s.Holds().All() {
+		if info := &hold.Info; !hold.Released {
+			misdated := s.Holds().LastMisdated(info.From, info.To)
+			all = append(all, holdPeriod{from: info.From, to: info.To, fromOffset: info.FromOffset, misdated: misdated})
+		}
+	}
+	for _, originals := range sc.originals {
+		all = append(all, holdPeriod{fromOffset: originals.First, toOffset: originals.Last})
+	}
+	return all
 }
 
 func (sc *scope) covered(ctx context.Context, a *Archive, s *chat.State, fd *chat.Feed) ([tracks]spans, error) {
@@ -40,12 +73,7 @@ func (sc *scope) covered(ctx context.Context, a *Archive, s *chat.State, fd *cha
 		sc.reaches, sc.corrections = nil, n
 	}
 	active := map[holdPeriod]*reach{}
-	for hold := range s.Holds().All() {
-		if hold.Released {
-			continue
-		}
-		misdated := s.Holds().LastMisdated(hold.Info.From, hold.Info.To)
-		p := holdPeriod{hold.Info.From, hold.Info.To, hold.Info.FromOffset, misdated}
+	for _, p := range sc.periods(s) {
 		if active[p] = sc.reaches[p]; active[p] == nil {
 			active[p] = &reach{}
 		}
@@ -139,7 +167,12 @@ func (a *Archive) firstEventOf(p holdPeriod, head event.Offset) (event.Offset, e
 // lastEventOf returns the last of some events that is not dated after a period, or that imports, corrects or withdraws
 // a message of the period. It returns 0 if there is none.
 func (a *Archive) lastEventOf(ctx context.Context, p holdPeriod, among span) (event.Offset, error) {
-	if p.to == 0 {
+	switch {
+	case p.toOffset != 0 && p.toOffset < among.first:
+		return 0, nil
+	case p.toOffset != 0:
+		return min(p.toOffset, among.last), nil
+	case p.to == 0:
 		return among.last, nil
 	}
 	last, err := a.lastEventUpTo(p.to, among)

@@ -27,6 +27,7 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/storage/s3"
 	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
@@ -79,6 +80,7 @@ func newPool(t *testing.T, kind *compliance.Kind) *pool {
 		}}
 	p.takeOver()
 	w.RaiseFormat(event.NewestFormat)
+	p.do(&chatcmd.RecordForwards{Seen: w.Head(), Scanned: w.Head()})
 	sum := sha256.Sum256([]byte(plan))
 	p.alice(&chat.Join{Rooms: []event.RoomID{adaptertest.Lobby}})
 	p.alice(&chat.UploadFile{Room: adaptertest.Lobby, Size: uint64(len(plan)), SHA256: sum[:], Type: "text/plain", Extension: "txt"})

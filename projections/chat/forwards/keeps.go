@@ -2,6 +2,7 @@ package forwards
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 
@@ -24,13 +25,7 @@ func (t *Table) Keeps(room event.RoomID, direct func(event.RoomID) []event.Keep)
 	if len(versions) == 0 {
 		return nil
 	}
-	g := graph{table: t, direct: direct, keeps: map[event.RoomID][]event.Keep{}, nodes: map[Target]*node{}}
-	for _, v := range versions {
-		g.nodeOf(v)
-	}
-	g.explore()
-	g.spread()
-
+	g := t.graphOf(slices.Values(versions), direct)
 	kept := map[string][]event.Offset{}
 	for _, v := range versions {
 		keptAnyway := g.holdsOn(room, &v.Message)
@@ -48,7 +43,23 @@ func (t *Table) Keeps(room event.RoomID, direct func(event.RoomID) []event.Keep)
 	return keeps
 }
 
-// graph has the originals of one room, and all other originals from which links lead to them.
+// KeptOriginals returns at most limit ascending ranges with the originals of all forwards that legal holds keep, in all
+// rooms and with all versions. direct is as for Keeps.
+func (t *Table) KeptOriginals(limit int, direct func(event.RoomID) []event.Keep) []event.OffsetRange {
+	g := t.graphOf(t.VersionsFrom(0), direct)
+	var kept []event.Offset
+	for v := range t.VersionsFrom(0) {
+		if len(g.nodeOf(v).holds) > 0 {
+			kept = append(kept, v.Message.Offset)
+		}
+	}
+	if len(kept) == 0 {
+		return nil
+	}
+	return ranges(kept, limit)
+}
+
+// graph has some originals, and all other originals from which links lead to them.
 type graph struct {
 	table  *Table
 	direct func(event.RoomID) []event.Keep
@@ -62,6 +73,17 @@ type graph struct {
 type node struct {
 	holds     map[string]bool // that keep one of its forwards
 	originals []*node         // that it links to
+}
+
+// graphOf finds out which holds keep the originals that have some versions.
+func (t *Table) graphOf(versions iter.Seq[*Version], direct func(event.RoomID) []event.Keep) *graph {
+	g := &graph{table: t, direct: direct, keeps: map[event.RoomID][]event.Keep{}, nodes: map[Target]*node{}}
+	for v := range versions {
+		g.nodeOf(v)
+	}
+	g.explore()
+	g.spread()
+	return g
 }
 
 func (g *graph) nodeOf(v *Version) *node {

@@ -54,6 +54,11 @@ type roomRules struct {
 	days  uint64
 }
 
+// rulesOf ignores that holds keep more during an upgrade, so that a preview counts all that a change erases in the end.
+func rulesOf(s *chat.State, room event.RoomID, now event.Time) roomRules {
+	return roomRules{append(s.LastingKeeps(room), s.Shortest(room).Keeps(now)...), s.Retention(room)}
+}
+
 func (r *roomRules) expires(m *StoredMessage, now event.Time) bool {
 	return r.days != 0 && m.At <= retention.Over(now, r.days) && !r.protects(m)
 }
@@ -188,8 +193,7 @@ func (x *effectCounter) ruleChanges(ctx context.Context, events []event.Draft) (
 	}
 	for room := range x.before.Rooms() {
 		c := &roomChange{room: room, orders: orders,
-			was: roomRules{before.KeepsAt(room.ID, x.now), before.Retention(room.ID)},
-			is:  roomRules{after.KeepsAt(room.ID, x.now), after.Retention(room.ID)}}
+			was: rulesOf(before, room.ID, x.now), is: rulesOf(after, room.ID, x.now)}
 		if c.expiresSooner() || len(c.changedHolds()) > 0 {
 			changes = append(changes, c)
 		}

@@ -12,13 +12,13 @@ func ForwardWarnings(s *chat.State) []string {
 	if s.Uses(event.Format08) {
 		return nil
 	}
-	return []string{"forwards count only after `parley pool upgrade finish`: until then, holds do not keep their " +
-		"originals, and searches and exports miss them"}
+	return []string{"forwards count only after `parley pool upgrade finish`: until then, searches and exports miss " +
+		"them, and each legal hold keeps all messages"}
 }
 
-// WarnOfUnheldOriginals adds ForwardWarnings to the preview of a removal, while a legal hold is active.
-func WarnOfUnheldOriginals(w http.ResponseWriter, r *http.Request, s *chat.State) {
-	if AsksWhatIf(r) && s.Holds().AnyActive() {
-		AddWarnings(w, ForwardWarnings(s))
+// WarnOfWideHolds says during an upgrade why an erasure or a purge has to wait.
+func WarnOfWideHolds(w http.ResponseWriter, s *chat.State) {
+	if notice := s.HoldNotice(); notice != "" {
+		AddWarning(w, notice)
 	}
 }

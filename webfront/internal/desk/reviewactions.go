@@ -46,7 +46,7 @@ func (r *Review) actionsIn(ctx context.Context, room event.RoomID) (*roomActions
 	}
 	inRoom := &roomActions{hidden: map[event.Offset]*event.Envelope{}, removed: map[event.Offset]*event.Envelope{}}
 	if r.Roles.May(roles.HoldRead) {
-		inRoom.keeps = r.State.KeepsOfUploads(room) // unlike Keeps, also for a text outside rooms
+		inRoom.keeps = r.State.LastingKeeps(room)
 	}
 	if r.actionCache.rooms == nil {
 		r.actionCache.rooms = map[event.RoomID]*roomActions{}

@@ -71,23 +71,44 @@ func (s *State) forwardsRecorded(e *event.Envelope, v *event.ForwardsRecorded, s
 	}
 }
 
+// KnowsEarlierForwards reports whether the pool records forwards, and has searched all older messages for links.
+func (s *State) KnowsEarlierForwards() bool {
+	return s.Uses(event.Format08) && s.Head.scanned >= s.Head.scanEnd
+}
+
+// HoldNotice says why the legal holds keep more than they cover during an upgrade. It is empty at other times.
+func (s *State) HoldNotice() string {
+	if s.Uses(event.Format08) || !s.HoldTable.AnyActive() {
+		return ""
+	}
+	return "forwards are not recorded yet, so each legal hold keeps all messages. " +
+		"Finish the upgrade first, with `parley pool upgrade finish`"
+}
+
+// ownKeeps returns what the active holds cover in a room by their definitions.
+func (s *State) ownKeeps(room event.RoomID) []event.Keep {
+	if r := s.RoomTable.Get(room); r != nil {
+		return s.HoldTable.KeepsOf(room, r.Info.Category)
+	}
+	return s.HoldTable.KeepsOf(room, "")
+}
+
 // directKeeps returns what the active holds keep in a room without the recorded forwards. Where a forward may be
-// missing, each hold keeps whatever could be its original.
+// missing, each hold keeps whatever could be its original. No fold may depend on that, because release 0.7 keeps less.
 func (s *State) directKeeps(room event.RoomID) []event.Keep {
-	r := s.RoomTable.Get(room)
-	if r == nil {
+	if s.RoomTable.Get(room) == nil {
 		return nil
 	}
-	keeps := s.HoldTable.KeepsOf(room, r.Info.Category)
-	if !s.LacksForwards() {
+	keeps := s.ownKeeps(room)
+	if s.Uses(event.Format08) && !s.LacksForwards() {
 		return keeps
 	}
 	_, unscanned := s.Unscanned()
-	unresolved := s.forwardTable.HasUnresolvedInto(room)
+	keepsAll := !s.Uses(event.Format08) || s.forwardTable.HasUnresolvedInto(room)
 	for hold := range s.HoldTable.All() {
 		switch {
 		case hold.Released:
-		case unresolved:
+		case keepsAll:
 			keeps = append(keeps, event.Keep{Hold: hold.Name})
 		case hold.Info.FromOffset < unscanned:
 			keeps = append(keeps, event.Keep{Hold: hold.Name, Last: unscanned})
@@ -98,10 +119,23 @@ func (s *State) directKeeps(room event.RoomID) []event.Keep {
 
 // KeepsOfOriginals returns the part of Keeps that follows from the recorded forwards.
 func (s *State) KeepsOfOriginals(room event.RoomID) []event.Keep {
+	return s.originalsKeptBy(room, s.directKeeps)
+}
+
+func (s *State) originalsKeptBy(room event.RoomID, direct func(event.RoomID) []event.Keep) []event.Keep {
 	if s.forwardTable.CountVersions() == 0 || !s.HoldTable.AnyActive() {
 		return nil
 	}
-	return s.forwardTable.Keeps(room, s.directKeeps)
+	return s.forwardTable.Keeps(room, direct)
+}
+
+// KeptOriginals returns at most limit ascending ranges of events that contain the originals of all recorded forwards
+// that the active holds keep. It reads all forwards.
+func (s *State) KeptOriginals(limit int) []event.OffsetRange {
+	if !s.HoldTable.AnyActive() {
+		return nil
+	}
+	return s.forwardTable.KeptOriginals(limit, s.ownKeeps)
 }
 
 // Keeps returns what the active holds keep in a room: the messages that they cover, and the originals of the forwards
@@ -110,4 +144,10 @@ func (s *State) Keeps(room event.RoomID) []event.Keep {
 	keeps := append(s.directKeeps(room), s.KeepsOfOriginals(room)...)
 	slices.SortStableFunc(keeps, func(a, b event.Keep) int { return cmp.Compare(a.Hold, b.Hold) })
 	return keeps
+}
+
+// LastingKeeps is Keeps without what the holds keep only until the missing forwards are recorded. It is for telling
+// people what is held, and must not decide what is erased. The room need not exist.
+func (s *State) LastingKeeps(room event.RoomID) []event.Keep {
+	return append(s.ownKeeps(room), s.originalsKeptBy(room, s.ownKeeps)...)
 }

@@ -8,7 +8,7 @@ import (
 // KeepsOfUploads is Keeps for uploads that were never posted, which can outlive their room.
 func (s *State) KeepsOfUploads(room event.RoomID) []event.Keep {
 	if s.RoomTable.Get(room) == nil {
-		return s.HoldTable.KeepsOf(room, "")
+		return s.ownKeeps(room)
 	}
 	return s.Keeps(room)
 }

@@ -292,8 +292,8 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 	if err != nil {
 		return err
 	}
+	core.WarnOfWideHolds(w, a.Pool.State())
 	if out.Messages > 0 {
-		core.WarnOfUnheldOriginals(w, r, a.Pool.State())
 		w.Header().Add(adminapi.WarningHeader, "the counts ignore reviews: messages that an open one needs go later")
 	}
 	for done := 0; len(cmds) > 0; {

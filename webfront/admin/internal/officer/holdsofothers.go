@@ -33,7 +33,7 @@ func (a *API) warnOfHoldsOfOthers(ctx context.Context, w http.ResponseWriter, s 
 	}
 	keepsOne := map[string]bool{}
 	for _, room := range conversations {
-		for _, keep := range s.Keeps(room) {
+		for _, keep := range s.LastingKeeps(room) {
 			keepsOne[keep.Hold] = keepsOne[keep.Hold] || len(keep.Authors) == 0
 		}
 	}

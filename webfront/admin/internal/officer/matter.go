@@ -122,7 +122,7 @@ func (a *API) firstVersions(ctx context.Context, s *chat.State, room event.RoomI
 // checkMarkedMessages refuses a message that the room does not have, and warns of those that the hold does not keep.
 func (a *API) checkMarkedMessages(ctx context.Context, w http.ResponseWriter, s *chat.State, c *chatcmd.SetHoldMarks,
 ) error {
-	keeps := slices.DeleteFunc(s.Keeps(c.Room), func(k event.Keep) bool { return k.Hold != c.Hold })
+	keeps := slices.DeleteFunc(s.LastingKeeps(c.Room), func(k event.Keep) bool { return k.Hold != c.Hold })
 	var outside []uint64
 	for _, id := range c.Messages {
 		exists := false

@@ -53,10 +53,34 @@ func (d Decider) checkNotKept(what string, c *chatcmd.RetireDeliveries) error {
 		return refusal.Refuse(refusal.CodeConflict, "cannot %s: %s may cover their messages; "+
 			"retire only deliveries from before its period, or wait for its release", what, name)
 	}
+	if err := d.checkNoKeptOriginal(what, c.Last); err != nil {
+		return err
+	}
 	if end, period := d.State.LongestPeriodOfPool(c.Until); end > d.Env.At {
 		return refusal.Refuse(refusal.CodeConflict, "cannot %s: the minimum retention of category %q, %s, "+
 			"keeps the last of them until %s; give an earlier date",
 			what, period.Category, plain.Count(period.Days, "day"), refusal.ToSecond(end))
 	}
 	return nil
+}
+
+// checkNoKeptOriginal refuses to retire the deliveries up to an event if they may have the original of a held forward.
+func (d Decider) checkNoKeptOriginal(what string, last event.Offset) error {
+	if notice := d.State.HoldNotice(); notice != "" {
+		return refusal.Refuse(refusal.CodeConflict, "cannot %s: %s", what, notice)
+	}
+	if d.State.Holds().AnyActive() && d.State.LacksForwards() {
+		return refusal.Refuse(refusal.CodeConflict, "cannot %s: a legal hold may keep forwards of their messages; "+
+			"try again when the job forwards has recorded them, see `parley pool jobs`", what)
+	}
+	kept := d.State.KeptOriginals(1)
+	if len(kept) == 0 || kept[0].First > last {
+		return nil
+	}
+	original := "one of their messages"
+	if rules.SeesHolds(&d.Origin) {
+		original = fmt.Sprintf("the message in event %d", kept[0].First)
+	}
+	return refusal.Refuse(refusal.CodeConflict, "cannot %s: a legal hold keeps a forward of %s; "+
+		"retire only earlier deliveries, or wait for its release", what, original)
 }

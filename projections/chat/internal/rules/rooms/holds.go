@@ -237,8 +237,9 @@ func (f *Held) Name(hold string) {
 	}
 }
 
-// Refusal names the holds and the first messages that they keep. It returns nil if there is no hold.
-func (f *Held) Refusal(what string, room event.RoomID) error {
+// Refusal names the holds and the first messages that they keep. It returns nil if there is no hold. notice is
+// State.HoldNotice.
+func (f *Held) Refusal(what string, room event.RoomID, notice string) error {
 	if len(f.names) == 0 {
 		return nil
 	}
@@ -255,6 +256,9 @@ func (f *Held) Refusal(what string, room event.RoomID) error {
 		r = refusal.Refuse(refusal.CodeConflict, "cannot %s %s: message %d is kept by %s %s", what, room, f.first, hold, quoteNames(f.names))
 	default:
 		r = refusal.Refuse(refusal.CodeConflict, "cannot %s %s: %d messages, the first with id %d, are kept by %s %s", what, room, n, f.first, hold, quoteNames(f.names))
+	}
+	if notice != "" {
+		r.Text += "; " + notice
 	}
 	r = r.Breaks(RuleHold, "")
 	r.Room, r.Rows = room, f.rows
@@ -293,12 +297,13 @@ func heldOf(c *RemoveMessages, keeps []event.Keep) (held Held) {
 	return held
 }
 
-// unseen returns the holds that the caller has not taken into account, or that have changed since.
+// unseen returns the holds that the caller has not taken into account, or that have changed since. During an
+// upgrade those are all, because the caller may have release 0.7, which does not look for the originals of forwards.
 func (d Decider) unseen(room event.RoomID, keeps []event.Keep, look *Look) (held Held) {
 	for _, name := range holds.Names(keeps) {
 		h, exists := d.State.HoldTable.Hold(name)
 		seen := exists && slices.Contains(look.Holds, Seen{Hold: name, Revision: h.Revision})
-		if !seen || d.State.HoldTable.KeepsWholeRoom(name, room) {
+		if !seen || !d.State.Uses(event.Format08) || d.State.HoldTable.KeepsWholeRoom(name, room) {
 			held.Name(name)
 		}
 	}
@@ -334,7 +339,7 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 			held.Name(name)
 		}
 	}
-	if err := held.Refusal("remove room", c.ID); err != nil {
+	if err := held.Refusal("remove room", c.ID, d.State.HoldNotice()); err != nil {
 		return err
 	}
 	if c.Look.To != last {

@@ -165,7 +165,8 @@ func (d Decider) RemoveMessages(c *RemoveMessages) (rules.Decision, error) {
 		text = DefaultReplacement
 	}
 	held := heldOf(c, d.State.Keeps(c.Room))
-	if err := cmp.Or(d.checkListed("remove", c.Room, c.Messages), d.mayErase(c), held.Refusal("remove messages of room", c.Room)); err != nil {
+	heldRefusal := held.Refusal("remove messages of room", c.Room, d.State.HoldNotice())
+	if err := cmp.Or(d.checkListed("remove", c.Room, c.Messages), d.mayErase(c), heldRefusal); err != nil {
 		return rules.Decision{}, err
 	}
 	if err := d.checkReviewsAsOf(c.AsOf); err != nil {
@@ -200,7 +201,7 @@ func (d Decider) ClearRoom(c *ClearRoom) (rules.Decision, error) {
 		return d.One(c.Room, e, done)
 	}
 	held := d.unseen(c.Room, keeps, &c.Look)
-	if err := held.Refusal("clear room", c.Room); err != nil {
+	if err := held.Refusal("clear room", c.Room, d.State.HoldNotice()); err != nil {
 		return rules.Decision{}, err
 	}
 	if c.Look.To == 0 {
