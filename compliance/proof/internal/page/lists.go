@@ -37,7 +37,9 @@ type list struct {
 }
 
 func (b *Book) roomList() list {
-	return list{"rooms", "Conversations", `<th>Room</th><th>Time</th><th class="number">Messages</th>`, "The case has nothing that happened in a room.", len(b.order), func(i int, up string) html {
+	const head = `<th>Room</th><th>Time</th><th class="number">Messages</th>`
+	const none = "The case has nothing that happened in a room."
+	return list{"rooms", "Conversations", head, none, len(b.order), func(i int, up string) html {
 		r := b.order[i]
 		all, pages := r.pages[0], []html{}
 		for n, p := range r.pages {
@@ -46,18 +48,21 @@ func (b *Book) roomList() list {
 		}
 		when := markup("%s", all)
 		if len(pages) > 1 {
-			when = markup("<details><summary>%s, on %s pages</summary><ol>%s</ol></details>", when, number(len(pages)), join(pages, ""))
+			when = markup("<details><summary>%s, on %s pages</summary><ol>%s</ol></details>",
+				when, number(len(pages)), join(pages, ""))
 		}
 		messages := number(r.messages)
 		if r.id == "" {
 			messages = ""
 		}
-		return markup(`<td><a href="%s">%s</a></td><td>%s</td><td class="number">%s</td>`, up+pagesDir+r.file(1), own(r.name), when, messages)
+		return markup(`<td><a href="%s">%s</a></td><td>%s</td><td class="number">%s</td>`,
+			up+pagesDir+r.file(1), own(r.name), when, messages)
 	}}
 }
 
 func (b *Book) fileList() list {
-	return list{"files", "Files", `<th>Name in the folder files</th><th>SHA-256</th><th class="number">Size</th>`, "", len(b.shared), func(i int, up string) html {
+	const head = `<th>Name in the folder files</th><th>SHA-256</th><th class="number">Size</th>`
+	return list{"files", "Files", head, "", len(b.shared), func(i int, up string) html {
 		f, bytes := b.shared[i], ""
 		name, sum := f.link(up, f.name), fmt.Sprintf("%x", f.sha256)
 		if !f.harmless() {
@@ -66,13 +71,15 @@ func (b *Book) fileList() list {
 		if f.size > 0 {
 			bytes = size(f.size)
 		}
-		return markup(`<td>%s</td><td class="hash"><code>%s<wbr>%s</code></td><td class="number">%s</td>`, name, sum[:len(sum)/2], sum[len(sum)/2:], bytes)
+		return markup(`<td>%s</td><td class="hash"><code>%s<wbr>%s</code></td><td class="number">%s</td>`,
+			name, sum[:len(sum)/2], sum[len(sum)/2:], bytes)
 	}}
 }
 
 func (b *Book) peopleList() list {
 	all := slices.Sorted(maps.Keys(b.people))
-	return list{"authors", "Authors", `<th>Name</th><th>Address</th><th class="number">Messages</th>`, "", len(all), func(i int, _ string) html {
+	const head = `<th>Name</th><th>Address</th><th class="number">Messages</th>`
+	return list{"authors", "Authors", head, "", len(all), func(i int, _ string) html {
 		a := b.people[all[i]]
 		return markup(`<td>%s</td><td>%s</td><td class="number">%s</td>`,
 			own(a.name), a.addressCell(all[i]), number(a.messages))
