@@ -344,6 +344,7 @@ func (m *marked) supervise(user event.Principal, room event.RoomID, x func() str
 		Seed: chatcmd.SealedSeed{SHA256: seedHash[:], Secret: event.Secret{Sealed: m.hash()}}})
 	m.do("admin:root", &chatcmd.SetContentPolicy{Name: policy,
 		Info: event.ContentPolicyInfo{Action: event.ActionFlag, Terms: []string{term}, Notice: x()}})
+	m.do(user, &chatcmd.SetProfile{Status: x()})
 	m.do(user, &chatcmd.SetProfile{Status: term})
 	item := chatcmd.ItemFacts{ID: event.ReviewItem{Supervision: 1, Offset: m.Head()}, Author: user}
 	m.do(user, &chatcmd.ReportMessage{

@@ -179,7 +179,7 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 	if f.period != nil && !f.period.Has(e, f.isActor(e)) || f.roomRanges.Excludes(e) {
 		return false
 	}
-	kind := f.hasKind(e.Kind()) || event.IsFlaggedPost(e.Event) && f.takesMatches()
+	kind := f.hasKind(e.Kind()) || f.hasKind(e.StoredKind()) || event.IsFlaggedPost(e.Event) && f.takesMatches()
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted:
 		// Implied parts count like recorded ones.

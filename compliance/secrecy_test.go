@@ -29,15 +29,15 @@ import (
 )
 
 // newWatchedFirm returns a firm in which Ann and Ben have the same chat in the lobby, whoever is watched. That person
-// is supervised, has one message flagged and reviewed, and one text blocked.
+// is supervised, has one message flagged and reviewed, one text blocked, and all of writeOtherTexts flagged.
 func newWatchedFirm(t *testing.T, watched string) *history {
 	h := &history{firm: newFirm(t), salted: 1}
 	users := []event.Principal{staff(watched)}
-	setPolicy := func(name string, action event.PolicyAction, term string) {
-		info := event.ContentPolicyInfo{Action: action, Users: users, Terms: []string{term}}
+	setPolicy := func(name string, action event.PolicyAction, terms ...string) {
+		info := event.ContentPolicyInfo{Action: action, Users: users, Terms: terms, Files: action == event.ActionFlag}
 		h.Must(trusted(&chatcmd.SetContentPolicy{Name: name, Info: info}))
 	}
-	setPolicy("Heron", event.ActionFlag, "fabrikam")
+	setPolicy("Heron", event.ActionFlag, "fabrikam", "🚀")
 	setPolicy("Stork", event.ActionBlock, "guarantee")
 	reviewer, err := roles.Of("reviewer")
 	noError(t, err)
@@ -56,6 +56,7 @@ func newWatchedFirm(t *testing.T, watched string) *history {
 		if posted := h.try(name, &chat.Post{Room: firmLobby, Text: "any view on Fabrikam?"}); name == watched {
 			flagged = posted
 		}
+		h.writeOtherTexts(name)
 	}
 	h.try(watched, &chat.Post{Room: firmLobby, Text: "I guarantee it"})
 	h.Must(trusted(&chat.RecordRead{
@@ -65,6 +66,33 @@ func newWatchedFirm(t *testing.T, watched string) *history {
 	}))
 	h.try("ann", &chat.Post{Room: firmLobby, Text: "goodbye"})
 	return h
+}
+
+// otherTexts is how many texts writeOtherTexts writes.
+const otherTexts = 4
+
+// writeOtherTexts reacts to the latest event, which is a message, and writes a profile, a topic and a file.
+func (h *history) writeOtherTexts(name string) {
+	post := h.Events()[h.Head()-1]
+	id := post.Event.(*event.Posted).MessageID
+	message := event.Subject{MessageID: id, MessageOffset: post.Offset, PostedAt: post.At}
+	h.as(name, &chat.React{Room: firmLobby, Emoji: "🚀", To: chat.Target{Subject: message, Seen: h.Head()}})
+	h.as(name, &chatcmd.SetProfile{Status: "at Fabrikam"})
+
+	lobby, _ := h.State().Room(firmLobby)
+	lobby.Info.Topic = "Fabrikam, says " + name
+	manager := chat.Origin{By: staff(name), Trusted: true}
+	h.Must(chat.Request{Origin: manager, Command: &chat.ChangeRoom{ID: firmLobby, Info: lobby.Info}})
+
+	const text = "buy Fabrikam"
+	upload := h.as(name, &chat.UploadFile{Room: firmLobby, Size: uint64(len(text)), SHA256: hashOf(text)})
+	h.contents[upload.Result.File] = []byte(text)
+	read := &chatcmd.RecordFileRead{File: upload.Result.File, Upload: h.Head(), Room: firmLobby, Uploader: staff(name),
+		UploadedAt: h.State().At(), FilesRevision: h.Head(), Outcome: event.FileComplete, Text: text}
+	var err error
+	read.Matches, err = h.State().MatchFile(nil, read)
+	noError(h.t, err)
+	h.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal("n1"), Node: "n1"}.AsPool(), Command: read})
 }
 
 // Proofs with all events have these bytes, and the index follows from them.
@@ -79,14 +107,23 @@ func TestStoredBytesDoNotShowWhoIsWatched(t *testing.T) {
 		noError(t, err)
 		return head.Meta, head.Event, len(stored)
 	}
+	var flagged []string
 	for i := range len(ann.events) - 1 { // the last event has the root of the index
+		if match, ok := ann.events[i].Event.(*event.ContentMatched); ok && match.Outcome == event.OutcomeFlagged {
+			flagged = append(flagged, match.Written+" "+ben.events[i].Kind().String())
+		}
 		meta, e, size := open(ann, i)
 		if otherMeta, other, otherSize := open(ben, i); meta != otherMeta || size != otherSize ||
 			!reflect.DeepEqual(e, other) {
 			t.Errorf("event %d is %+v %+v, or %+v %+v", i+1, meta, e, otherMeta, other)
 		}
 	}
-	if got, want := ann.actsOf(t, "ann"), ben.actsOf(t, "ann"); !slices.Equal(got, want) || len(got) != 4 {
+	const compared = "reaction content_screened, status content_screened, topic content_screened, file content_screened"
+	if got := strings.Join(flagged, ", "); got != compared {
+		t.Errorf("Ann's flagged texts and their events in the other pool are: %s", got)
+	}
+	got, want := ann.actsOf(t, "ann"), ben.actsOf(t, "ann")
+	if !slices.Equal(got, want) || len(got) != 4+2*otherTexts {
 		t.Errorf("the index lists the events %v or %v for Ann", got, want)
 	}
 }
@@ -214,6 +251,36 @@ func TestFeedsHaveOnlyTheSelectedPartsOfAFlaggedPost(t *testing.T) {
 			dir, key = newLedger(t, h.World, flagged.Offset).proveSalted(t, files)
 			if report := verified(t, dir, key); report.Said.Lost != 1 {
 				t.Errorf("%+v: %d texts are erased since the delivery", c, report.Said.Lost)
+			}
+		})
+	}
+}
+
+// A feed has a flagged text that is no message as content_matched, although its stored bytes have another kind.
+func TestFeedsHaveTheMatchesOfOtherTexts(t *testing.T) {
+	for _, c := range []struct {
+		kinds             []string
+		matched, screened int
+	}{
+		{matched: 1 + otherTexts, screened: otherTexts}, // with the blocked text
+		{kinds: []string{"content_matched", "posted"}, matched: 1 + otherTexts},
+		{kinds: []string{"content_screened"}, matched: otherTexts, screened: otherTexts},
+		{kinds: []string{"reacted"}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newWatchedFirm(t, "ann")
+			files := h.deliverJSONL(t, func(i *event.FeedInfo) { i.Kinds = c.kinds })
+			dir, key := newLedger(t, h.World, 0).proveSalted(t, files)
+			if report := verified(t, dir, key); !report.Said.Compared {
+				t.Errorf("%+v: the files were not compared", c)
+			}
+			text := archiveText(dir, ".jsonl")
+			if strings.Count(text, `"kind":"content_matched"`) != c.matched ||
+				strings.Count(text, `"kind":"content_screened"`) != c.screened {
+				t.Errorf("%+v: the archive has %s", c, text)
+			}
+			if bytes.Contains(dir[proof.FileTexts].Data, []byte(event.OutcomeFlagged)) != (c.matched > 0) {
+				t.Errorf("%+v: the proof has the wrong labels", c)
 			}
 		})
 	}

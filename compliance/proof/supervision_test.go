@@ -133,6 +133,15 @@ func TestSupervisionWithADroppedEvent(t *testing.T) {
 	d.refuses(d.reportWithout(closed, closed+1), fmt.Sprintf("lacks event %d ", closed))
 }
 
+// Only its label says that the record of a supervised person's text is no match.
+func TestSupervisionWithoutTheScreeningOfAText(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	screened := d.record(ravi, &event.ContentScreened{ForRoom: notes})
+	d.close()
+	d.report(allTime, "^COMPLETE")
+	d.refuses(d.reportWithout(screened), "of sip:ravi")
+}
+
 // Here the file index is a valid proof, but of less than the report needs.
 func TestSupervisionWithANarrowIndex(t *testing.T) {
 	d, named := reviewedDesk(t)
@@ -298,6 +307,10 @@ func TestSupervisionWithBrokenRules(t *testing.T) {
 		"did not treat event": func(d *desk) {
 			unmarked := edit(func(_ *event.Meta, posted *event.Posted) { posted.Supervisions = nil })
 			d.must(ravi, &chat.Post{Room: notes, Text: "x"}, unmarked)
+		},
+		"as supervised": func(d *desk) {
+			d.record(ravi, &event.ContentScreened{})
+			d.record(ravi, &event.ContentMatched{Outcome: event.OutcomeFlagged, Written: "topic"})
 		},
 		"not the one that the pool committed": func(d *desk) {
 			d.close(func(closed *event.ReviewPeriodClosed) { closed.Seed[0]++ })

@@ -457,7 +457,7 @@ func (e *Entry) decodeLabelled(c *wire.Coder, i int) (s stored, err error) {
 		err = e.labelVouched(i, s.labelHash)
 	}
 	if err == nil && s.labelHash != nil {
-		if s.sealedMatches, err = readLabel(c, e.labels[i], &s.draft.Meta, s.draft.Event); err != nil {
+		if s.sealedMatches, err = readLabel(c, e.labels[i], &s.draft.Meta, &s.draft.Event); err != nil {
 			err = fmt.Errorf("the names of event %d (%s) cannot be read: %w", e.Base+Offset(i), s.kind, err)
 		}
 	}

@@ -155,6 +155,7 @@ const (
 	KindMessageReported          Kind = 197
 	KindMessageReviewed          Kind = 198
 	KindReportNoted              Kind = 199
+	KindContentScreened          Kind = 200
 	KindFactorAdded              Kind = 205
 	KindFactorRemoved            Kind = 206
 	KindFactorUsed               Kind = 207
@@ -320,6 +321,7 @@ var declaredKinds = []row{
 	rowOf[MessageReported](),
 	rowOf[MessageReviewed](),
 	rowOf[ReportNoted](),
+	rowOf[ContentScreened](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
 	rowOf[FactorUsed](),
@@ -779,6 +781,9 @@ func (*MessageReviewed) Kind() Kind { return KindMessageReviewed }
 func (*ReportNoted) Kind() Kind { return KindReportNoted }
 
 // Kind implements Event.
+func (*ContentScreened) Kind() Kind { return KindContentScreened }
+
+// Kind implements Event.
 func (*FactorAdded) Kind() Kind { return KindFactorAdded }
 
 // Kind implements Event.
@@ -1108,6 +1113,12 @@ func (m *ContentPolicyRemoved) code(c *wire.Coder) {
 func (m *ContentPolicySet) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Policy)
 	c.Sub(2, m.Info.Code)
+}
+
+func (m *ContentScreened) code(c *wire.Coder) {
+	wire.Str(c, 3, &m.ForRoom)
+	wire.Str(c, 8, &m.File)
+	wire.Uint(c, 10, &m.Policies)
 }
 
 // Code reads or writes the fields in the wire format.

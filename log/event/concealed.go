@@ -15,7 +15,7 @@ import (
 	"parley/log/wire"
 )
 
-// ConcealedAuthor takes the place of Meta.By in the stored bytes of a concealed ContentMatched, so the verifiable
+// ConcealedAuthor takes the place of Meta.By in the stored bytes of the record of a blocked text, so the verifiable
 // index lists all these events under one address. It is also Meta.By of each IndexMarked from Format08 on, because the
 // index can only prove that the list of an existing address has no match. Readers take it for a node, not for a person.
 const ConcealedAuthor Principal = "node:(concealed)"
@@ -35,7 +35,7 @@ const matchesPadding = 256
 // supervised or flagged.
 func IsConcealable(e Event) bool {
 	switch v := e.(type) {
-	case *Posted, *ContentMatched, *MessageReviewed:
+	case *Posted, *ContentMatched, *ContentScreened, *MessageReviewed:
 		return true
 	case *MessagesShown:
 		return len(v.Items) > 0
@@ -43,9 +43,24 @@ func IsConcealable(e Event) bool {
 	return false
 }
 
+// isFlaggedText reports whether an event is the match of the text before it. Concealed, it has the stored bytes of a
+// ContentScreened.
+func isFlaggedText(e Event) bool {
+	match, ok := e.(*ContentMatched)
+	return ok && match.Outcome != "" && match.Outcome != OutcomeBlocked // without its label it has no outcome
+}
+
+// StoredKind returns the kind as the stored bytes have it, which is all that a reader without the label knows.
+func (e *Envelope) StoredKind() Kind {
+	if e.Concealed && isFlaggedText(e.Event) {
+		return KindContentScreened
+	}
+	return e.Kind()
+}
+
 // StoredBy returns Meta.By as the stored bytes have it.
 func (e *Envelope) StoredBy() Principal {
-	if e.Concealed && e.Kind() == KindContentMatched {
+	if e.Concealed && e.StoredKind() == KindContentMatched {
 		return ConcealedAuthor
 	}
 	return e.By
@@ -61,7 +76,7 @@ func (e *Posted) WithoutOversight() Posted {
 // concealment has what only the label of a concealed event shows. An encoder reuses it, so a post needs no memory.
 type concealment struct {
 	fields  Event         // may be nil
-	actor   Meta          // By, Node and Command of a ContentMatched
+	actor   Meta          // By, Node and Command of a blocked text
 	matches []PolicyMatch // of a post
 
 	// assignment says to which report of a supervision the event belongs. It is a salted part within the label, so
@@ -86,6 +101,9 @@ func (c *concealment) take(meta *Meta, e Event) Event {
 		}
 		return &c.restOfPost
 	case *ContentMatched:
+		if isFlaggedText(v) { // encode stores it as a ContentScreened
+			return v
+		}
 		c.actor = Meta{By: meta.By, Node: meta.Node, Command: meta.Command}
 		meta.By, meta.Node, meta.Command = ConcealedAuthor, "", CommandID{}
 		c.assignment = &ContentMatched{Supervisions: v.Supervisions}
@@ -173,6 +191,15 @@ func readConcealed(c *wire.Coder, meta *Meta, to Event) (sealedMatches []byte) {
 		c.Sub(fieldConcealed, to.code)
 	}
 	return c.Raw(fieldSealedMatches)
+}
+
+// eventOfLabel returns the event into which the label of a concealed event is read: a ContentMatched in place of a
+// ContentScreened whose label has a match.
+func eventOfLabel(c *wire.Coder, stored Event) Event {
+	if stored.Kind() == KindContentScreened && c.Raw(fieldConcealed) != nil {
+		return new(ContentMatched)
+	}
+	return stored
 }
 
 // AssignmentIn returns the assignment in the label of a concealed event, or nil without one. See Head.OpenAssignment.

@@ -70,6 +70,10 @@ func TestStoredBytesPointToNoAuthorOrMessage(t *testing.T) {
 			meta: Meta{By: ConcealedAuthor, Room: fullMeta.Room},
 		},
 		{
+			whole:  &ContentMatched{Outcome: OutcomeFlagged, Supervisions: []SupervisionID{3}, ForRoom: "r", Text: "t"},
+			stored: &ContentScreened{}, meta: fullMeta,
+		},
+		{
 			whole:  &MessageReviewed{Item: item, Verdict: VerdictViolation},
 			stored: &MessageReviewed{Item: ReviewItem{Supervision: 3}}, assigned: &MessageReviewed{Item: item},
 			meta: fullMeta,

@@ -158,7 +158,7 @@ func (m *PostedMatch) codeBody(c *wire.Coder) { wire.Subs(c, 3, &m.Matches, (*Po
 
 // ContentMatched says that a text of Meta.By matched content policies. The previous event contains that text, unless it
 // was blocked. A match is no event of the room, so Meta.Room is empty. From Format08 on, a posted message has its match
-// in itself.
+// in itself, and the match of another text that was not blocked is stored as a ContentScreened.
 //
 //wiregen:kind 192
 type ContentMatched struct {
@@ -187,6 +187,27 @@ func (*ContentMatched) traits() KindTraits {
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
 		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsSupervision,
 		Sentence: "Wrote a text that matches a content policy ({{.Outcome}})",
+	}
+}
+
+// ContentScreened says that the text of Meta.By in the previous event matched no content policy. From Format08 on, a
+// pool with policies writes it wherever a match would have its ContentMatched, and erases it like that match. Both
+// have this kind in their stored bytes, so no proof shows which texts were flagged.
+//
+//wiregen:kind 200
+type ContentScreened struct {
+	ForRoom RoomID `wire:"3" json:",omitempty" hidden:"label"` // as in ContentMatched
+	File    FileID `wire:"8" json:",omitempty" hidden:"label"`
+	// Policies is how many the pool had. It is in the body, because a match has a body too.
+	Policies uint64 `wire:"10" hidden:"body"`
+}
+
+func (*ContentScreened) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.8", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Reveals: RevealsAnyRoom | RevealsSupervision,
+		Sentence: "Wrote a text that matches no content policy",
 	}
 }
 
@@ -226,9 +247,9 @@ func AsMatch(e Envelope) Envelope {
 	return e
 }
 
-// FollowsItsText reports whether an event is the match of a text that was stored. The author must not learn of it, so
-// it never counts as the last event of their command.
+// FollowsItsText reports whether an event says what the content policies found in a text that was stored. The author
+// must not learn of it, so it never counts as the last event of their command.
 func FollowsItsText(e Event) bool {
 	match, ok := e.(*ContentMatched)
-	return ok && match.Outcome != OutcomeBlocked
+	return ok && match.Outcome != OutcomeBlocked || e.Kind() == KindContentScreened
 }

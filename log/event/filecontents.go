@@ -62,8 +62,8 @@ func (*FileReadingSet) traits() KindTraits {
 }
 
 // FilesUnlinked says with which messages some files have left their room, because an erased message no longer says
-// which files it had. It comes before the FilesRemoved of the files that have a FileRead or a ContentMatched. Meta.Room
-// is empty, as in a FileRead.
+// which files it had. It comes before the FilesRemoved of the files that have a FileRead or a record of the content
+// policies. Meta.Room is empty, as in a FileRead.
 //
 //wiregen:kind 82
 type FilesUnlinked struct {

@@ -77,10 +77,11 @@ func goldens() []golden {
 	meta.Salted, meta.Concealed = true, true
 	concealed := Batch{Base: 9, At: at, Prev: prev}
 	concealed.Events = []Draft{{Meta: meta, Event: &Posted{MessageID: 1, Text: "no"}}}
-	concealed.Salts = strings.NewReader(strings.Repeat("0123456789abcdefghijklmnopq", 9))
+	concealed.Salts = strings.NewReader(strings.Repeat("0123456789abcdefghijklmnopq", 10))
 	for _, k := range []Kind{KindPosted, KindContentMatched, KindMessagesShown, KindMessageReviewed} {
 		concealed.Events = append(concealed.Events, Draft{Meta: meta, Event: full(k)})
 	}
+	concealed.Events = append(concealed.Events, Draft{Meta: meta, Event: &ContentMatched{Outcome: OutcomeBlocked}})
 	out = append(out, golden{name: "batch-concealed", batch: concealed})
 	return append(out, golden{name: "batch-compressed", batch: mixed},
 		golden{name: "batch-salted", exact: true, batch: salted},

@@ -68,10 +68,10 @@ func (h *Head) Open(body []byte) error {
 	return h.open(body, h.BodyHash, func(c *wire.Coder) error { return readBody(c, body, h.sealedMatches, h.Event) })
 }
 
-// OpenLabel does the same with the label.
+// OpenLabel does the same with the label. A ContentScreened can turn out to be a ContentMatched.
 func (h *Head) OpenLabel(label []byte) error {
 	return h.open(label, h.LabelHash, func(c *wire.Coder) error {
-		sealed, err := readLabel(c, label, &h.Meta, h.Event)
+		sealed, err := readLabel(c, label, &h.Meta, &h.Event)
 		h.sealedMatches = slices.Clone(sealed)
 		return err
 	})

@@ -138,6 +138,9 @@ func (e *encoder) encode(d *Draft) (out encoded, err error) {
 	if h := hiddenOf(whole); h != nil && meta.Salted && !needsNoLabel(whole) {
 		open, label, texts = h.split(whole)
 	}
+	if meta.Concealed && isFlaggedText(whole) {
+		kind, e.concealment.fields, label = KindContentScreened, label, nil
+	}
 	var labelSum, bodySum, assignmentSum [sha256.Size]byte // zero: not written
 	if label != nil && !meta.Concealed {
 		if out.label, err = e.part(&e.label, nil, label, true); err != nil {
@@ -217,12 +220,14 @@ func codeHidden(c *wire.Coder, to Event) {
 	}
 }
 
-// readLabel adds the fields of a label to an event and its meta. Its result is for readBody.
-func readLabel(c *wire.Coder, label []byte, meta *Meta, to Event) (sealedMatches []byte, err error) {
+// readLabel adds the fields of a label to an event and its meta. It can replace the event: see eventOfLabel. Its
+// result is for readBody.
+func readLabel(c *wire.Coder, label []byte, meta *Meta, to *Event) (sealedMatches []byte, err error) {
 	err = c.Read(label, func(c *wire.Coder) {
-		codeHidden(c, to)
+		codeHidden(c, *to)
 		if meta.Concealed {
-			sealedMatches = readConcealed(c, meta, to)
+			*to = eventOfLabel(c, *to)
+			sealedMatches = readConcealed(c, meta, *to)
 		}
 	})
 	return sealedMatches, err

@@ -82,8 +82,8 @@ func (s *schema) checkEvent(raw, body []byte, erased bool, v Envelope, whole boo
 	if whole && !m.Has(m.Descriptor().Fields().ByName("meta")) {
 		return fmt.Errorf("it has no meta")
 	}
-	if got := m.Get(m.Descriptor().Fields().ByName("kind")).Uint(); got != uint64(v.Kind()) {
-		return fmt.Errorf("kind is %d, want %d", got, v.Kind())
+	if got := m.Get(m.Descriptor().Fields().ByName("kind")).Uint(); got != uint64(v.StoredKind()) {
+		return fmt.Errorf("kind is %d, want %d", got, v.StoredKind())
 	}
 	name := reflect.TypeOf(v.Event).Elem().Name()
 	payload := m.Get(m.Descriptor().Fields().ByName("payload")).Bytes()

@@ -34,6 +34,11 @@ func (s *scene) expectForFile(o Origin, c Command, want string) {
 			if i > 0 && (v.Upload != s.s.Offset()+event.Offset(i) || v.File != d.Result.File) {
 				s.t.Errorf("%+v is not about the upload before it", v)
 			}
+		case *event.ContentScreened:
+			word = "passed"
+			if e.By != user("alice") || v.File == "" || v.ForRoom == "" {
+				s.t.Errorf("by %s: %+v", e.By, v)
+			}
 		case *event.ContentMatched:
 			word = fmt.Sprintf("%s(%q%s)", v.Outcome, v.Text, v.Unread)
 			if e.By != user("alice") || (v.File == "") != (v.Outcome == event.OutcomeBlocked) {
@@ -80,9 +85,9 @@ func TestContentPoliciesDecideUploads(t *testing.T) {
 	block.Users = nil
 	s.contentPolicy("secrets", block, "secret")
 	expect(unread, "outdated")
-	expect(upload("lunch"), "file_uploaded file_read")
+	expect(upload("lunch"), "file_uploaded file_read passed")
 	expect(upload("be sure"), `file_uploaded file_read flagged("be sure")`)
-	expect(s.screened(room, event.FileScan, ""), "file_uploaded file_read")
+	expect(s.screened(room, event.FileScan, ""), "file_uploaded file_read passed")
 	allowed, blocked := upload("oak"), upload("a secret")
 	expect(blocked, `blocked("a.txt\n\na secret") content_blocked`)
 	if allowed.Screening.Unstored || !blocked.Screening.Unstored {
@@ -124,7 +129,7 @@ func TestUnreadableDocumentsAreFlaggedAndPicturesAreNot(t *testing.T) {
 	info := event.ContentPolicyInfo{Action: event.ActionBlock, Files: true, Unreadable: event.UnreadableFlagDocuments}
 	s.contentPolicy("secrets", info, "secret")
 	for mediaType, verdict := range map[string]string{
-		"image/png": "", "audio/mpeg": "", "video/mp4": "",
+		"image/png": " passed", "audio/mpeg": " passed", "video/mp4": " passed",
 		"application/pdf": ` flagged(""scan)`, "application/zip": ` flagged(""scan)`, "image/tiff": ` flagged(""scan)`,
 	} {
 		upload := s.screened(room, event.FileScan, "")
@@ -165,7 +170,7 @@ func TestFilesAreUnreadableWhileReadingIsOff(t *testing.T) {
 		action event.UnreadableAction
 		want   string
 	}{
-		{event.UnreadableAllow, "file_uploaded"},
+		{event.UnreadableAllow, "file_uploaded passed"},
 		{event.UnreadableFlag, `file_uploaded flagged(""waiting)`},
 		{event.UnreadableBlock, `blocked("a.txt"waiting) content_blocked`},
 	} {

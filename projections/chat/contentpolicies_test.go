@@ -74,7 +74,7 @@ func TestContentPoliciesDecide(t *testing.T) {
 	expect(alice, ScreenOverridden, post("sure secret"), "sure secret blocked(sure secret) content_blocked:")
 	expect(as("bob"), 0, post("secret"), ":") // he may not post there, so he learns nothing
 	expect(as("bob"), 0, &chatcmd.SetProfile{Status: "discount"}, "discount blocked(discount) content_blocked:")
-	expect(as("bob"), 0, &chatcmd.SetProfile{Title: "secret agent", Status: "lunch"}, "profile_set")
+	expect(as("bob"), 0, &chatcmd.SetProfile{Title: "secret agent", Status: "lunch"}, "profile_set content_screened")
 	expect(admin, 0, newRoom, "lunch blocked(Lunch) content_blocked:")
 	expect(admin, ScreenNothing, newRoom, "room_created")
 

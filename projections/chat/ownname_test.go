@@ -55,7 +55,7 @@ func TestOwnName(t *testing.T) {
 
 	events := s.must(as("jg42"), &chatcmd.SetOwnName{Name: " José  García "}).Events
 	u, _ := s.s.User(user("jg42"))
-	if len(events) != 1 || events[0].By != u.URI || u.Info.DisplayName != "José García" {
+	if len(events) != 2 || events[0].By != u.URI || u.Info.DisplayName != "José García" { // with its screening
 		t.Errorf("the name is %q after %+v", u.Info.DisplayName, events)
 	}
 	for _, named := range []string{"jg42", "ann"} {

@@ -44,7 +44,7 @@ type File struct {
 	Imported bool              `wire:"16"` // it came from an export file or another product
 	Outcome  event.FileOutcome `wire:"17"` // of reading its contents; event.FileWaiting while Read is 0
 	Read     event.Offset      `wire:"18"` // of its FileRead
-	Matched  event.Offset      `wire:"19"` // of the ContentMatched about its contents; 0: there is none
+	Matched  event.Offset      `wire:"19"` // of the ContentMatched or ContentScreened about its contents, or 0
 
 	// LastMessage is the message with whose removal the file lost its last one, and LastRemoval is that removal. A
 	// rebuild finds them in the FilesUnlinked, because the message is erased.
@@ -151,9 +151,9 @@ func (f *Files) Apply(w projections.Writer, e event.Envelope) error {
 	case *event.FileRead:
 		return t.read(&e, v)
 	case *event.ContentMatched:
-		if v.File != "" {
-			return t.change(v.ForRoom, v.File, func(f *File) { f.Matched = e.Offset })
-		}
+		return t.screened(v.ForRoom, v.File, e.Offset)
+	case *event.ContentScreened:
+		return t.screened(v.ForRoom, v.File, e.Offset)
 	case *event.FormatRaised:
 		return t.revise(&e)
 	case *event.MessagesHidden:

@@ -57,6 +57,14 @@ func (t table) read(e *event.Envelope, v *event.FileRead) error {
 	return errors.Join(err, t.revise(e))
 }
 
+// screened notes the record of the content policies about a file, so that it is erased with the file. id may be empty.
+func (t table) screened(room event.RoomID, id event.FileID, record event.Offset) error {
+	if id == "" {
+		return nil
+	}
+	return t.change(room, id, func(f *File) { f.Matched = record })
+}
+
 // Revision returns the offset of the last event that has read or removed a file, or raised the format. A command that
 // relies on what the list says of a file carries the revision from before that look, so that the leader can refuse it
 // if it is outdated.

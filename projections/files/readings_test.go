@@ -60,6 +60,11 @@ func TestReadings(t *testing.T) {
 		t.Errorf("got %+v and %+v", file, uploaded)
 	}
 
+	screened := b.add("", &event.ContentScreened{File: photo, ForRoom: room})
+	if file, _, _ = b.Get(photo); !slices.Equal(file.TextEvents(), []event.Offset{screened}) {
+		t.Errorf("the erasure of %+v would show that it was not flagged", file)
+	}
+
 	removed := b.add(room, &event.FilesRemoved{Files: []event.FileRef{{File: plan}, {File: photo}}})
 	b.wantReadings("map[waiting:1]", removed, copied)
 	b.upload(plan, 1) // an import brings it back

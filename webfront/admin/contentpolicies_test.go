@@ -205,6 +205,41 @@ func TestBlockedTextsFollowRetention(t *testing.T) {
 	p.erased(old, middle) // the minimum retention still keeps the third
 }
 
+// Proofs show which events an erasure lists, so that must not depend on whether a text was flagged.
+func TestRecordsWithAndWithoutMatchAreErasedAlike(t *testing.T) {
+	for name, erase := range map[string]func(*place){
+		"removal": func(p *place) {
+			warning := p.takes(0, rm, `{"user_uri":["alice"],"remove":true}`)
+			if !strings.Contains(warning, "that this removal includes: 1") {
+				p.t.Errorf("the warning is %q", warning)
+			}
+		},
+		"retention": func(p *place) {
+			category := "/categories/" + string(must(p.pool.State().Room(p.id)).Info.Category)
+			want[objects.Category](p.fixture, 200, "PATCH", category, `{"retention_days":1}`)
+			p.pool.Advance(3 * 24 * time.Hour)
+			p.say("bob", "later")
+			p.pool.Traces.ReviewedUpTo = nil
+			p.eraseLeftovers()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPlace(t, true)
+			p.setContentPolicy(`{"action":"flag","terms":["secret"]}`)
+			var records []event.Offset
+			for _, topic := range []string{"lunch", "secret"} {
+				info := must(p.pool.State().Room(p.id)).Info
+				info.Topic = topic
+				manager := chat.Origin{By: userOrigin("alice").By, Trusted: true}
+				p.pool.Must(t, manager, &chat.ChangeRoom{ID: p.id, Info: info})
+				records = append(records, p.head())
+			}
+			erase(p)
+			p.erased(records...)
+		})
+	}
+}
+
 func TestMatchedTermsGoWithTheirMessage(t *testing.T) {
 	p := newPlace(t, true)
 	p.setContentPolicy(`{"action":"flag","terms":["secret"]}`)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/core"
@@ -20,19 +21,17 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 		return nil, nil
 	}
 	filter := sel.Filter(x.s)
-	commands, kept, err := x.a.Traces.MatchedTexts(ctx, x.s, x.room.ID, func(e *event.Envelope, text string) bool {
+	commands, erased, kept, err := x.a.Traces.MatchedTexts(ctx, x.s, x.room.ID, func(m traces.MatchedText) bool {
 		if x.approval != nil {
-			return slices.Contains(x.onlyTexts, e.Offset)
+			return slices.Contains(x.onlyTexts, m.Offset)
 		}
-		return filter.Means(e.By, e.At, text) && (sel.Query.Text == "" || filter.HasSigns(text))
+		return filter.Means(m.By, m.At, m.Text) && (sel.Query.Text == "" || filter.HasSigns(m.Text))
 	})
 	if err != nil {
 		return nil, err
 	}
 	var reqs []chat.Request
-	erased := 0
 	for _, c := range commands {
-		erased += len(c.Events)
 		if err := x.quotes.AddMatched(ctx, c.Events); err != nil {
 			return nil, err
 		}

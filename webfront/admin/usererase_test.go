@@ -244,11 +244,11 @@ func TestUserEraseRevealsNoReview(t *testing.T) {
 		if job := p.leaderJob(); review {
 			p.runJob(job)
 			p.shows("-before -rude stop")
-			p.erased()
+			p.erased(reaction + 1) // the record that it matched no policy
 			p.closeWithNote(report, "warned")
 			p.closeWithNote(blocked, "warned")
 			p.runJob(job)
-			p.erased(reaction, blocked)
+			p.erased(reaction, reaction+1, blocked)
 		}
 		p.has("stop")
 		return answers

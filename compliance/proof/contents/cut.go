@@ -173,6 +173,9 @@ func Unshown(adapter string, e *event.Envelope) bool {
 	if adapter == "jsonl" || adapter == "csv" || strings.HasPrefix(string(e.By), "node:") {
 		return false
 	}
+	if e.StoredKind() == event.KindContentScreened { // it is about the text before it
+		return false
+	}
 	if Omits(adapter, e.Event) {
 		return e.Kind() != event.KindFileUploaded // the messages have the files
 	}

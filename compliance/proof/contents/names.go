@@ -44,7 +44,8 @@ func (l Labels) Has(e *event.Envelope) bool {
 		if e.Kind() == event.KindPosted && !l.IsCase && !feedTakesMatches(l.Settings) {
 			return false
 		}
-		return !l.WithoutMatches && (everyKind || l.Select(e) || l.IsCase && e.Kind() == event.KindContentMatched)
+		hidesAuthor := e.StoredKind() == event.KindContentMatched
+		return !l.WithoutMatches && (everyKind || l.Select(e) || l.IsCase && hidesAuthor)
 	}
 	switch e.Event.(type) {
 	case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved,
@@ -60,18 +61,18 @@ func feedTakesMatches(settings *event.FeedInfo) bool {
 	return selection.anywhere() && selection.kind(event.KindContentMatched)
 }
 
-// Select reports whether only its label can show that an event is selected: by the author of a match, or by the match
-// of a post. A verifier takes such an event for selected only if the proof has the label.
+// Select reports whether only its label can show that an event is selected: by the author of a blocked text, or by the
+// match of another. A verifier takes such an event for selected only if the proof has the label.
 func (l Labels) Select(e *event.Envelope) bool {
 	if !e.Concealed || l.WithoutMatches {
 		return false
 	}
-	switch kinds := l.Settings.Kinds; e.Kind() {
+	switch kinds := l.Settings.Kinds; e.StoredKind() {
 	case event.KindContentMatched:
 		return l.HasPeople
-	case event.KindPosted:
+	case event.KindPosted, event.KindContentScreened:
 		return slices.Contains(kinds, event.KindContentMatched.String()) &&
-			!slices.Contains(kinds, event.KindPosted.String())
+			!slices.Contains(kinds, e.StoredKind().String())
 	}
 	return false
 }

@@ -321,7 +321,8 @@ func (x *Selection) has(s *Scene, e *event.Head) bool {
 	if x.IsOutOfRange(e) {
 		return false
 	}
-	kind := x.kind(e.Kind()) || event.IsFlaggedPost(e.Event) && x.anywhere() && x.kind(event.KindContentMatched)
+	kind := x.kind(e.Kind()) || x.kind(e.StoredKind()) ||
+		event.IsFlaggedPost(e.Event) && x.anywhere() && x.kind(event.KindContentMatched)
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted: // they end sessions, which counts as parted
 		return kind && x.anywhere() && len(x.People) == 0 || (kind || x.kind(event.KindParted)) && len(x.cutOff(s, e)) > 0

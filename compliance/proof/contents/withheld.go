@@ -31,7 +31,7 @@ func (x *Selection) withholds(s *Scene, e *event.Head) bool {
 	case *event.AdminRead, *event.AdminRefused, *event.ReasonGiven, *event.HoldSet, *event.HoldReleased,
 		*event.HoldResolved, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped,
 		*event.SettingPublished, *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.ContentMatched,
-		*event.MessageReviewed:
+		*event.ContentScreened, *event.MessageReviewed:
 		return true
 	}
 	return x.isWithheld(e.Room)
@@ -43,7 +43,7 @@ func canRevealMatches(e event.Event) bool {
 	case *event.ContentMatched, *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.MessageReviewed,
 		*event.MessagesShown, *event.GroupsClaimed, *event.AdminRead, *event.AdminRefused, *event.ReasonGiven,
 		*event.HoldSet, *event.HoldReleased, *event.HoldResolved,
-		*event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:
+		*event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped, *event.ContentScreened:
 		return true
 	}
 	return false

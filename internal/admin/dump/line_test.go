@@ -232,6 +232,7 @@ func everyKind() []event.Event {
 			Message:   event.Posting{MessageRef: event.MessageRef{MessageID: 42, Offset: 48}},
 			Originals: []event.Original{{Room: room, MessageID: 41, Unresolved: true}}}}},
 		&event.FeedChecked{Feed: "j", Damage: event.FeedDamage{First: 1, Last: 46, Files: 1, Findings: "j is gone"}},
+		&event.ContentScreened{ForRoom: room, Policies: 2},
 	}
 }
 

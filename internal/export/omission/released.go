@@ -2,7 +2,8 @@ package omission
 
 import "parley/log/event"
 
-// These lists are a part of the released formats of proofs, and never change. The verifier has its own copies.
+// These lists are a part of the released formats of proofs, and never change for their kinds. The verifier has its own
+// copies.
 
 // WithMatchesOnly reports whether an export without policy matches leaves out a kind in every format.
 func WithMatchesOnly(k event.Kind) bool {
@@ -19,7 +20,8 @@ func isRecordOfOfficers(k event.Kind) bool {
 	case event.KindAdminRead, event.KindAdminRefused, event.KindReasonGiven,
 		event.KindHoldSet, event.KindHoldReleased, event.KindHoldResolved,
 		event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
-		event.KindContentPolicySet, event.KindContentPolicyRemoved, event.KindContentMatched, event.KindMessageReviewed:
+		event.KindContentPolicySet, event.KindContentPolicyRemoved, event.KindContentMatched, event.KindMessageReviewed,
+		event.KindContentScreened: // it is the stored kind of a match
 		return true
 	}
 	return false

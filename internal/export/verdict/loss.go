@@ -74,7 +74,10 @@ type LossFinder struct {
 }
 
 // IsByPerson reports whether an event shows that the pool was serving. Nodes write some before they record their start.
-func IsByPerson(e *event.Envelope) bool { return isPerson(e.StoredBy()) }
+// The screening of a file has its uploader's address, although a node writes it.
+func IsByPerson(e *event.Envelope) bool {
+	return isPerson(e.StoredBy()) && e.StoredKind() != event.KindContentScreened
+}
 
 func isPerson(by event.Principal) bool {
 	return by != "" && !strings.HasPrefix(string(by), string(event.NodePrincipal("")))

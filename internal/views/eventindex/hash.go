@@ -136,7 +136,7 @@ type record struct {
 }
 
 func recordOf(e *event.Envelope) record {
-	r := record{offset: e.Offset, at: e.At, posted: e.At, kind: e.Kind(), chain: e.Chain}
+	r := record{offset: e.Offset, at: e.At, posted: e.At, kind: e.StoredKind(), chain: e.Chain}
 	var author event.Principal
 	if imported, ok := e.Event.(*event.MessageImported); ok {
 		author, r.posted = imported.Author, imported.PostedAt

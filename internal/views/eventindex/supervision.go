@@ -45,7 +45,7 @@ func (s *Snapshot) ProveSupervision(ctx context.Context, w io.Writer, id event.S
 		{Subject: Supervision(id), Lists: map[List]Query{Settings: query(always), Verdicts: query(fromFirst)}},
 	}
 	for _, address := range slices.Sorted(maps.Keys(members)) {
-		written := query(members[address], event.KindPosted, event.KindContentMatched)
+		written := query(members[address], event.KindPosted, event.KindContentMatched, event.KindContentScreened)
 		requests = append(requests, Request{Subject: Address(address), Lists: map[List]Query{Acts: written}})
 	}
 	prover := s.Prover()

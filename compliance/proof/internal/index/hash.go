@@ -78,7 +78,7 @@ type disclosed struct {
 
 // Add adds a disclosed event.
 func (all Events) Add(e *event.Head) {
-	d := disclosed{digest: e.RecordHash(), at: e.At, posted: e.At, kind: e.Kind()}
+	d := disclosed{digest: e.RecordHash(), at: e.At, posted: e.At, kind: e.StoredKind()}
 	var author event.Principal
 	if imported, ok := e.Event.(*event.MessageImported); ok {
 		author, d.posted = imported.Author, imported.PostedAt

@@ -53,7 +53,7 @@ func (s *SupervisionScope) omitsKind(list byte, kind event.Kind) bool {
 	case accessChanges:
 		return !slices.Contains(s.Directory, kind)
 	case acts:
-		return kind != event.KindPosted && kind != event.KindContentMatched
+		return kind != event.KindPosted && kind != event.KindContentMatched && kind != event.KindContentScreened
 	}
 	return false
 }

@@ -76,7 +76,7 @@ type Check struct {
 	labelsFor []event.Offset
 
 	assignmentsFor []event.Offset // the concealed events that are not the report's own
-	hasConcealed   bool           // the index lists matches under event.ConcealedAuthor
+	hasConcealed   bool           // the index lists blocked texts under event.ConcealedAuthor
 }
 
 // New returns the check of a supervision for a time. With the zero Range it needs only the events of DirectoryKinds and
@@ -120,6 +120,7 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 		c.addMatch(e)
 	case *event.ContentMatched:
 		c.addMatch(e)
+	case *event.ContentScreened: // its label has no match
 	case *event.MessageReported:
 		c.reports[e.Offset] = &Item{Text: Text{Offset: e.Offset}, due: after(e.At, reportDueSeconds)}
 	case *event.MessageReviewed:
@@ -187,7 +188,7 @@ func (c *Check) ignores(e *event.Head) bool {
 		return v.Supervision != c.id
 	case *event.Posted:
 		return v.Replaces.Withdrawn || e.Offset < c.events.First || !c.supervised[e.By].Has(e.Offset)
-	case *event.ContentMatched:
+	case *event.ContentMatched, *event.ContentScreened:
 		return !c.supervised[e.By].Has(e.Offset)
 	case *event.MessageReported:
 		return !c.events.has(e.Offset)

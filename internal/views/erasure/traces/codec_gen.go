@@ -34,4 +34,5 @@ func (m *trace) Code(c *wire.Coder) {
 	c.Sub(5, m.reaction.Code)
 	c.Bool(6, &m.hidden)
 	c.Bool(7, &m.matched)
+	c.Bool(8, &m.noMatch)
 }

@@ -29,6 +29,29 @@ func noteMatch(w projections.Writer, e *event.Envelope, v *event.ContentMatched)
 	return w.Set(k, wire.Marshal(&t))
 }
 
+// noteNoMatch notes the record of a text without a match. It is erased when a match would be, because proofs show which
+// events an erasure lists.
+func noteNoMatch(w projections.Writer, e *event.Envelope, v *event.ContentScreened) error {
+	if v.File != "" {
+		return nil
+	}
+	t := trace{offset: e.Offset, by: e.By, at: e.At, matched: true, noMatch: true}
+	return w.Set(key(rowText, v.ForRoom, e.Offset), wire.Marshal(&t))
+}
+
+// planNoMatch erases an event.ContentScreened of a person when a match in its place would go. No count includes it.
+func (p *planner) planNoMatch(e *event.Envelope) error {
+	v := e.Event.(*event.ContentScreened)
+	if v.File != "" || !p.executes() {
+		return nil
+	}
+	keep, err := p.holds.coverAny(v.ForRoom, traceOf(e))
+	if keep == nil && err == nil {
+		p.in(v.ForRoom).erasable = append(p.in(v.ForRoom).erasable, e.Offset)
+	}
+	return err
+}
+
 // expired reports whether retention would purge a message of a room with the time and offset of a matched text.
 func (f *Finder) expired(ctx context.Context, s *chat.State, room event.RoomID, t *trace) (bool, error) {
 	days := event.Time(s.Retention(room))
@@ -42,14 +65,23 @@ func (f *Finder) expired(ctx context.Context, s *chat.State, room event.RoomID, 
 	return t.offset <= reviewed, err
 }
 
+// MatchedText is a text that content policies have recorded. The record of a text without a match has an empty Text.
+type MatchedText struct {
+	Offset event.Offset
+	By     event.Principal
+	At     event.Time
+	Text   string
+}
+
 // MatchedTexts returns the commands that erase the selected texts which content policies have recorded for a room,
-// such as blocked messages. kept counts the selected ones that a legal hold or a minimum retention covers.
+// such as blocked messages. erased counts these texts, and kept the selected ones that a legal hold or a minimum
+// retention covers.
 func (f *Finder) MatchedTexts(
-	ctx context.Context, s *chat.State, room event.RoomID, selected func(e *event.Envelope, text string) bool,
-) (out []*chat.EraseTexts, kept int, err error) {
+	ctx context.Context, s *chat.State, room event.RoomID, selected func(MatchedText) bool,
+) (out []*chat.EraseTexts, erased, kept int, err error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, 0, err
 	}
 	keeping := holdings{s: s, rows: rows}
 	from, end := span(rowText, room, 0, s.Offset())
@@ -57,17 +89,33 @@ func (f *Finder) MatchedTexts(
 		if !t.matched {
 			return nil
 		}
-		e, err := f.event(t.offset)
-		if err != nil || !selected(e, e.Event.(*event.ContentMatched).Text) {
+		text, err := f.matchedText(t)
+		if err != nil || !selected(text) {
 			return err
 		}
 		keep, err := keeping.cover(room, t)
 		if keep == nil {
 			out = add(out, s, room, t.offset)
-		} else {
+		}
+		switch {
+		case t.noMatch:
+		case keep == nil:
+			erased++
+		default:
 			kept++
 		}
 		return err
 	})
-	return out, kept, err
+	return out, erased, kept, err
+}
+
+func (f *Finder) matchedText(t *trace) (MatchedText, error) {
+	if t.noMatch { // a room has one for each reaction, so the log is not read
+		return MatchedText{Offset: t.offset, By: t.by, At: t.at}, nil
+	}
+	e, err := f.event(t.offset)
+	if err != nil {
+		return MatchedText{}, err
+	}
+	return MatchedText{Offset: e.Offset, By: e.By, At: e.At, Text: e.Event.(*event.ContentMatched).Text}, nil
 }

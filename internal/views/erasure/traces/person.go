@@ -148,7 +148,8 @@ func (p *planner) isPerson(by event.Principal, at event.Time) bool {
 
 // readEvents reads the person's events that can have a text which the table of kinds lets go with them.
 func (p *planner) readEvents(ctx context.Context) error {
-	kinds := append(textkinds.Events(goesWithPerson), event.KindPictureSet, event.KindPictureSynced)
+	kinds := append(textkinds.Events(goesWithPerson), event.KindPictureSet, event.KindPictureSynced,
+		event.KindContentScreened)
 	addresses := event.Tenures(p.order.Addresses).Addresses()
 	p.settingsAuthors = slices.Concat(p.order.Addresses, p.s.People().Tenures(p.order.Person))
 	found := p.f.Postings.Find(1, p.s.Offset(),
@@ -192,6 +193,8 @@ func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
 	case slices.Contains(roomChanges, e.Kind()):
 		p.in(e.Room).hasTopics = goesWithPerson(textkinds.Topics)
 	case e.Erased || p.erased[e.Offset]:
+	case e.Kind() == event.KindContentScreened:
+		return p.planNoMatch(e)
 	case len(picture) > 0:
 		p.count(textkinds.Profiles, written, p.holds.coverProfile(&written))
 	default:

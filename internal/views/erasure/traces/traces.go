@@ -70,7 +70,8 @@ type trace struct {
 	replacement bool            `wire:"4"`
 	reaction    event.Subject   `wire:"5"` // its message; zero: the event is no reaction
 	hidden      bool            `wire:"6"`
-	matched     bool            `wire:"7"` // the event is an event.ContentMatched with a text
+	matched     bool            `wire:"7"` // the event is an event.ContentMatched with a text, or stands in for one
+	noMatch     bool            `wire:"8"` // it stands in: it is an event.ContentScreened
 }
 
 // scanner is a projections.Reader or a projections.ReadWriter.
@@ -156,6 +157,8 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		return w.Set(k, wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, reaction: v.Subject}))
 	case *event.ContentMatched:
 		return noteMatch(w, &e, v)
+	case *event.ContentScreened:
+		return noteNoMatch(w, &e, v)
 	case *event.MessageReviewed:
 		return storeNote(w, &e, v.Note, note{item: v.Item})
 	case *event.ReportNoted:

@@ -24,8 +24,8 @@ func Covers(s *state.State, info *event.ContentPolicyInfo, author event.Principa
 		(len(info.Users) == 0 || oversight.ListsAny(info.Users, s.Dir.Containing(author)))
 }
 
-// Enforce checks the texts of a decision against the content policies. It puts a record into each post and after each
-// other event that matches, or refuses the decision. The refusal of a blocked text has its record as the attempt.
+// Enforce checks the texts of a decision against the content policies. It puts a record into each post that
+// matches and after each other text, or refuses the decision. A blocked text has its record as the attempt.
 func (d Decider) Enforce(out rules.Decision) (rules.Decision, error) {
 	if d.State.Oversight.PolicyCount() == 0 || d.Screening == rules.ScreenNothing {
 		return out, nil
@@ -53,6 +53,9 @@ func (d Decider) Enforce(out rules.Decision) (rules.Decision, error) {
 		outcome := event.OutcomeFlagged
 		switch {
 		case len(found.matches) == 0:
+			if e.Event.Kind() != event.KindPosted && d.needsMatching(*e) {
+				out.Events = slices.Insert(out.Events, i+1, d.recordNoMatch(e.By, e.Room, "")...)
+			}
 			continue
 		case found.action == event.ActionBlock:
 			attempt := []event.Draft{d.record(e, &found, event.OutcomeBlocked)}
@@ -230,6 +233,18 @@ func (d Decider) record(e *event.Draft, found *findings, outcome event.MatchOutc
 	draft := d.Draft("", matched)
 	draft.By = e.By
 	return draft
+}
+
+// recordNoMatch returns the event that takes the place of a match, if the pool writes one. That must not depend on whom
+// or what the policies cover, because every proof with all events shows it.
+func (d Decider) recordNoMatch(by event.Principal, room event.RoomID, file event.FileID) []event.Draft {
+	policies := d.State.Oversight.PolicyCount()
+	if policies == 0 || !d.State.Uses(event.Format08) {
+		return nil
+	}
+	draft := d.Draft("", &event.ContentScreened{ForRoom: room, File: file, Policies: uint64(policies)})
+	draft.By = by
+	return []event.Draft{draft}
 }
 
 // joinFields returns the different texts of some fields, each on its own lines.

@@ -45,6 +45,8 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 		return rules.Decision{}, outdatedMatches()
 	case len(found.matches) > 0:
 		out.Events = append(out.Events, d.recordFile(&found, d.By, c.Room, out.Result.File))
+	default:
+		out.Events = append(out.Events, d.recordNoMatch(d.By, c.Room, out.Result.File)...)
 	}
 	return out, nil
 }
@@ -74,6 +76,8 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 	}
 	if len(found.matches) > 0 {
 		out.Events = append(out.Events, d.recordFile(&found, uploader, c.Room, c.File))
+	} else {
+		out.Events = append(out.Events, d.recordNoMatch(uploader, c.Room, c.File)...)
 	}
 	return out, nil
 }
