@@ -1,14 +1,17 @@
 package compliance
 
 import (
+	"cmp"
 	"slices"
 
+	"parley/internal/export/omission"
 	"parley/log/event"
 )
 
 // administration recognises the events that would tell the recipient of an export about rooms and people outside its
 // subject: what its people did as administrators or as managers of rooms, and whom information barriers kept out.
 // It also recognises their own acts that list rooms wholesale, such as a search in all rooms that they could read.
+// A removal counts if it says how its messages were found, and so names other people or terms.
 // A new kind of event counts as administration unless users cause it, or it puts something before a room's readers.
 type administration struct {
 	people map[event.Principal]bool // of the export; empty: it is of rooms
@@ -17,6 +20,8 @@ type administration struct {
 	// firstMessages has the first selected message of each room so far. It is nil if the export is of chosen rooms.
 	firstMessages map[event.RoomID]event.Offset
 	searches      []event.Envelope // that are left out, ascending
+
+	firstWritten map[event.Principal]event.Offset // the first selected message of each author so far
 }
 
 // includes reports whether an export leaves out an event that it selects. It must get all of these in order, but
@@ -25,8 +30,11 @@ func (a *administration) includes(e *event.Envelope) bool {
 	if a == nil {
 		return false
 	}
-	if _, isMessage := event.MessageOf(e); isMessage && a.firstMessages != nil && a.firstMessages[e.Room] == 0 {
-		a.firstMessages[e.Room] = e.Offset
+	if m, isMessage := event.MessageOf(e); isMessage {
+		a.firstWritten[m.By] = cmp.Or(a.firstWritten[m.By], e.Offset)
+		if a.firstMessages != nil {
+			a.firstMessages[e.Room] = cmp.Or(a.firstMessages[e.Room], e.Offset)
+		}
 	}
 	switch v := e.Event.(type) {
 	case *event.MessageSearched:
@@ -51,6 +59,8 @@ func (a *administration) includes(e *event.Envelope) bool {
 	case *event.MessagesPurged: // without a salt, the names of the holds are in its stored bytes
 		isHold := func(keep event.Keep) bool { return keep.Days == 0 }
 		return len(a.people) > 0 || !e.Salted && slices.ContainsFunc(v.Keeps, isHold)
+	case *event.MessagesRemoved:
+		return len(a.people) > 0 || !omission.HasOnlyQuery(e) && a.namesOthers(e.Offset, &v.Query)
 	case *event.UserChanged:
 		return v.User != e.By
 	case *event.SignedOut:
@@ -65,6 +75,13 @@ func (a *administration) includes(e *event.Envelope) bool {
 func (a *administration) namesOtherRoom(before event.Offset, rooms []event.RoomID) bool {
 	return a.firstMessages != nil && slices.ContainsFunc(rooms, func(room event.RoomID) bool {
 		return a.firstMessages[room] == 0 || a.firstMessages[room] > before
+	})
+}
+
+// namesOthers reports whether the query of a removal has terms, or an author without a selected message before it.
+func (a *administration) namesOthers(removal event.Offset, query *event.Query) bool {
+	return query.Text != "" || slices.ContainsFunc(query.Authors, func(author event.Principal) bool {
+		return a.firstWritten[author] == 0 || a.firstWritten[author] > removal
 	})
 }
 

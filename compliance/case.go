@@ -406,7 +406,8 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	}
 	filter := c.scopeFilter()
 	if c.asked.WithoutAdministration {
-		c.administration = &administration{people: filter.people, rooms: set(reading.writtenIn)}
+		c.administration = &administration{people: filter.people, rooms: set(reading.writtenIn),
+			firstWritten: map[event.Principal]event.Offset{}}
 		if len(c.Rooms) == 0 {
 			c.administration.firstMessages = map[event.RoomID]event.Offset{}
 		}

@@ -45,6 +45,14 @@ func (c *Case) listsUnsearched() bool {
 	return has
 }
 
+// countUnselected returns how many messages outside its selection a case withholds.
+func (c *Case) countUnselected() int {
+	if c.plan() == nil {
+		return 0
+	}
+	return len(c.Culling.Unselected)
+}
+
 // hashLists compares the lists of a case with their signed hashes, and adds them to the files that it must have.
 func (v *verifier) hashLists(want map[string]bool) error {
 	if v.proof.Case.plan() == nil {
@@ -124,8 +132,12 @@ func (c *comparison) endLists() {
 	if c.lists == nil {
 		return
 	}
+	rows, unselected := culling.Rows{Guard: contents.Guard}, c.proof.Case.Culling.Unselected
+	for i := range unselected {
+		c.expectRow(culling.FilePrivilegeLog, rows.OfUnselected(&unselected[i]), false)
+	}
 	for _, withheld := range c.proof.Case.Withheld {
-		c.expectRow(culling.FilePrivilegeLog, culling.Rows{}.OfRoom(withheld.Room, withheld.Messages), false)
+		c.expectRow(culling.FilePrivilegeLog, rows.OfRoom(withheld.Room, withheld.Messages), false)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.lists)) {
 		if row, err := c.lists[name].Read(); err == nil {

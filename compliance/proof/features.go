@@ -108,6 +108,7 @@ var features = []featureRule{
 	exportFeature("hidden_messages", func(c *Case) bool { return len(c.Hidden) > 0 }),
 	exportFeature("without_policy_matches", func(c *Case) bool { return c.WithoutMatches }),
 	exportFeature("culling", func(c *Case) bool { return c.Culling != nil }),
+	exportFeature("withheld_unselected", func(c *Case) bool { return c.countUnselected() > 0 }),
 	exportFeature("unsearched_files", (*Case).listsUnsearched),
 	exportFeature("omitted_kinds", func(c *Case) bool { return len(c.OmittedKinds) > 0 }),
 	exportFeature("sealed_purges", func(c *Case) bool { return len(c.SealedPurges) > 0 }),

@@ -19,7 +19,7 @@ type Narrowing struct {
 	// ByAuthor says that an imported message is not selected because one of the people imported it.
 	ByAuthor bool `json:"by_author,omitempty"`
 	// WithoutAdministration says that a selection can lack what its people did as administrators, their searches and
-	// read markers, the events of information barriers, and purges.
+	// read markers, the events of information barriers, purges and removals.
 	WithoutAdministration bool `json:"without_administration,omitempty"`
 }
 
@@ -40,9 +40,10 @@ func (p *Proof) checkNarrowing() error {
 }
 
 // mayOmitAnywhere reports whether a case may lack an event of a kind, whoever caused it. The file context of a
-// selection says who erased its messages, so it needs no purge.
+// selection says who erased its messages, so it needs no purge or removal.
 func (n *Narrowing) mayOmitAnywhere(kind event.Kind) bool {
-	return n.WithoutAdministration && (kind == event.KindMessagesPurged || kind.Traits().Topics.Has(event.TopicWalls))
+	erasesMessages := kind == event.KindMessagesPurged || kind == event.KindMessagesRemoved
+	return n.WithoutAdministration && (erasesMessages || kind.Traits().Topics.Has(event.TopicWalls))
 }
 
 // mayOmitAct reports whether a case may lack an event of a kind although one of its people caused it.
@@ -77,8 +78,8 @@ func (r *Report) narrowingSentences() (out sentences) {
 	out.addIf(c.WithoutAdministration && len(c.People) > 0, "Their searches and read markers were not selected if "+
 		"they name other rooms.")
 	out.addIf(r.listsSearches, "The words of those searches are in "+FileSearches+".")
-	out.addIf(c.WithoutAdministration, "Records of information barriers, and of old purges that name a legal hold, "+
-		"were not selected, whether or not there are any.")
+	out.addIf(c.WithoutAdministration, "Records of information barriers, of old purges that name a legal hold, and "+
+		"of removals that name other people or search terms were not selected, whether or not there are any.")
 	out.addIf(len(c.Rooms) > 0 && !c.WithoutMatches, "Blocked texts were not selected, whether or not there are "+
 		"any: they never reached a room. The same goes for the policy matches that parley 0.7 or earlier recorded.")
 	return out

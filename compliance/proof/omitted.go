@@ -10,7 +10,7 @@ import (
 
 // checkOmitted returns an error if a case leaves out what it may not, or names events outside its range.
 func (p *Proof) checkOmitted() error {
-	if i := slices.IndexFunc(p.Case.OmittedKinds, mustBeSelected); i >= 0 {
+	if i := slices.IndexFunc(p.Case.OmittedKinds, p.mustSelect); i >= 0 {
 		return fmt.Errorf("%s: no export may leave out the events of the kind %s", FileProof, p.Case.OmittedKinds[i])
 	}
 	before := p.First - 1
@@ -23,8 +23,11 @@ func (p *Proof) checkOmitted() error {
 	return nil
 }
 
-// mustBeSelected reports whether a name is that of a known kind which no case may leave out.
-func mustBeSelected(name string) bool {
+// mustSelect reports whether a name is that of a known kind which the case may not leave out.
+func (p *Proof) mustSelect(name string) bool {
+	if name == event.KindFileUploaded.String() && p.Kind == KindSelection && p.Case.Culling != nil {
+		return false // it would seal all of them
+	}
 	hasName := func(k event.Kind) bool { return k.String() == name }
 	return slices.ContainsFunc(event.Kinds(), hasName) &&
 		!slices.ContainsFunc(event.KindsRevealing(^event.RevealsNothing), hasName)

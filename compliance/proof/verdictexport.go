@@ -36,6 +36,8 @@ func (r *Report) exportVerdict() verdict.Verdict {
 	vouched.addIf(r.listsSearches, "The searches in "+FileSearches+".")
 	vouched.addIf(r.Said.Listed > 0, "That the listed messages lack the terms.")
 	vouched.addIf(r.Said.WithheldMessages > 0, "Who received the withheld messages, and why they are withheld.")
+	vouched.addIf(r.Case.countUnselected() > 0, "The rows of "+culling.FilePrivilegeLog+" for originals of "+
+		"forwards and further versions.")
 	vouched.addIf(r.vouchesForErasures, "Who erased messages, when, and whether that was routine expiry.")
 	v.Vouched = append(vouched, v.Vouched...)
 	return v
@@ -88,7 +90,7 @@ func (r *Report) withErasures(gaps gapList) gapList {
 
 func (r *Report) culledGaps() (l gapList) {
 	said, ofOthers := &r.Said, verdict.LeftOut
-	if said.WithheldMessages > 0 {
+	if said.WithheldMessages+r.Case.countUnselected() > 0 {
 		ofOthers = verdict.Withheld
 	}
 	if said.Listed > 0 {
@@ -100,6 +102,8 @@ func (r *Report) culledGaps() (l gapList) {
 		l.list(verdict.Withheld, fmt.Sprintf("Messages that the sender withheld: %d (see %s). The proof cannot "+
 			"show that the stated reasons are right.", said.WithheldMessages, culling.FilePrivilegeLog))
 	}
+	l.listCount(verdict.Withheld, r.Case.countUnselected(), "Originals of forwards and further versions that the "+
+		"sender withheld (see "+culling.FilePrivilegeLog+")")
 	l.listCount(ofOthers, said.Sealed, "Topics, searches, uploads and other records whose content is left out, "+
 		"because it could quote a listed or withheld message")
 	return l

@@ -31,6 +31,8 @@ type listing struct {
 	people   event.Tenures       // who they are
 	byOthers recipients.Received // their direct conversations and what they received, if the request asks for that
 	anybody  core.Selection      // what is selected there
+
+	further map[event.RoomID][]core.StoredMessage // the further versions that the hold adds, in the order of posting
 }
 
 func (l *listing) rooms() iter.Seq[chat.Room] {
@@ -104,6 +106,9 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 		return err
 	}
 	if err := a.core.RecordRead(r, scope); err != nil {
+		return err
+	}
+	if err := a.findFurtherVersions(r, l); err != nil {
 		return err
 	}
 	if len(l.byOthers) > 0 {
@@ -234,7 +239,7 @@ func (a *API) linesOf(ctx context.Context, l *listing, others []desk.OtherText) 
 			return true
 		}
 		for room := range l.rooms() {
-			for m, err := range a.selectedIn(ctx, l, room) {
+			for m, err := range mergeByTime(a.selectedIn(ctx, l, room), l.further[room.ID]) {
 				if err != nil {
 					yield(nil, err)
 					return

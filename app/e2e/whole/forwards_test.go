@@ -260,7 +260,12 @@ func (s *forwardScene) expectOriginalsInExports(original uint64) {
 	s.pool.MustRun("hold", "set", "Other", "--room", "Research", "--reason", "letter")
 	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(original), "--as", "withhold",
 		"--reason", "advice")
-	s.expect("a marked original", s.export("--room", "Sales"), leftOut...)
+	const row = "ann@" + pooltest.Domain + ",,Marked to be withheld,Research,"
+	for _, options := range [][]string{{"--selected-only"}, {"--selected-only=false"}, {"--filter", "clients"}} {
+		s.expect(fmt.Sprint("a marked original with ", options), s.export(append(options, "--room", "Sales")...),
+			"clients", "left out", "-downgraded", "-on friday", "-note.txt", row, "further versions that the sender")
+	}
+	s.expect("a marked original that Cat could not read", s.export("--user", "cat"), leftOut...)
 	s.pool.MustRun("hold", "release", "Other", "--reason", "closed", "--force")
 
 	directory := filepath.Join(s.t.TempDir(), "export")
@@ -349,7 +354,9 @@ func TestUnsearchedAndWithheldOriginals(t *testing.T) {
 	s.expect("Cat's export", s.export("--user", "cat", "--filter", "heron"), "-scan.doc")
 
 	withhold := []string{"--withhold-message", fmt.Sprint("Research/", original, "=advice")}
-	s.expect("a withheld original", s.export(append(withhold, "--room", "Sales")...), "look", "-falcon", "-scan.doc")
+	s.expect("a withheld original", s.export(append(withhold, "--room", "Sales")...), "look", "-falcon", "-scan.doc",
+		",,advice,Research,")
+	s.expect("a withheld original in the scope", s.export(withhold...), ",advice,Research,", "-,,advice", "-unselected")
 	s.expect("the same by terms", s.export(append(withhold, byTerms...)...), "-scan.doc")
 	s.pool.MustRun("hold", "set", "Other", "--room", "Research", "--reason", "letter")
 	s.pool.MustRun("hold", "mark", "Other", "--room", "Research", "--id", fmt.Sprint(original), "--as", "withhold",

@@ -5,8 +5,10 @@ package whole
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -87,6 +89,9 @@ func clearRoom(w *world) {
 func removeMessage(w *world, m *message) {
 	how := pick(w.dice, `"remove":true`, `"remove":true`, `"replace_message":"removed"`, `"hide":true`)
 	id := []uint64{m.id, m.latest}[pick(w.dice, 0, 1)]
+	if strings.Contains(how, "replace") && slices.Contains(w.present(), m.author) { // no export may repeat the others
+		how += `,"user_uri":` + toJSON(slices.Sorted(maps.Keys(w.presentAddresses())))
+	}
 	if !w.sendWithPreview(`POST /rooms/%s/messages/remove?reason=asked {"id":%d,%s}`, m.room.id, id, how).OK() {
 		return
 	}

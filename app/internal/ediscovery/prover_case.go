@@ -107,7 +107,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
 	out.Files, out.Index, out.Plan, c.Spool = p.Shared, index, chosen.Plan, p.Spool
-	out.Originals, out.WithVersions, out.Withholds = messages.originals, q.Hold != nil, chosen.Withholds
+	out.Originals, out.WithVersions, out.WhyWithheld = messages.originals, q.Hold != nil, chosen.WhyWithheld
 	for _, group := range q.Groups {
 		out.Groups = append(out.Groups, proof.CaseGroup(group))
 	}

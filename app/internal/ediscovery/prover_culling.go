@@ -22,6 +22,11 @@ import (
 func (p *Prover) cull(
 	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
 ) (chosen choose.Result, err error) {
+	if q.Hold != nil {
+		if messages.further, err = messages.findFurtherVersions(ctx, last); err != nil {
+			return chosen, err
+		}
+	}
 	if messages.originals, err = p.findOriginals(ctx, messages, last); err != nil {
 		return chosen, err
 	}
@@ -70,6 +75,7 @@ func (p *Prover) plan(
 	forwards := newForwardHits(log, q.Terms, request.Withhold)
 	if q.Filter != "" {
 		request.IsHit, request.Unread = forwards.isHit, unreadFilesOf(q.Terms)
+		request.Further = messages.furtherBySelected()
 		request.Replacements, err = log.replacements()
 		if err != nil {
 			return choose.Result{}, err
@@ -83,7 +89,7 @@ func (p *Prover) plan(
 	chosen.Outside = slices.DeleteFunc(chosen.Outside, func(ref choose.Ref) bool {
 		return isOriginal[ref] && forwards.withheld[ref] // the export would have shown it
 	})
-	if err := messages.originals.leaveOutWithheld(p.Log, &chosen); err != nil {
+	if err := p.withholdUnselected(ctx, messages, last, &chosen); err != nil {
 		return chosen, err
 	}
 	var unreadFiles string

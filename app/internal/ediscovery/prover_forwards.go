@@ -163,7 +163,8 @@ func (f *forwardHits) addUnread(plan *culling.Plan) error {
 	}
 	isRead := map[event.Offset]bool{}
 	for _, forward := range f.forwards {
-		if plan.Fate(forward.Offset) == culling.IsWithheld {
+		selected := f.log.messages.selectedFor(forward.Offset)
+		if plan.Fate(selected) == culling.IsWithheld {
 			continue
 		}
 		err := f.log.messages.originals.each(f.log.prover.Log, forward.Offset, isRead, func(e *event.Envelope) error {
@@ -171,7 +172,7 @@ func (f *forwardHits) addUnread(plan *culling.Plan) error {
 			for _, file := range unreadOf(&original) {
 				if !isListed[file] {
 					isListed[file] = true
-					file.Offset, file.Room, file.MessageID = forward.Offset, forward.room, forward.MessageID
+					file.Offset, file.Room, file.MessageID = selected, forward.room, forward.MessageID
 					file.By, file.At, file.Reason = forward.By, forward.At, file.Reason+", in a forwarded message"
 					plan.Unread = append(plan.Unread, file)
 				}

@@ -3,6 +3,7 @@ package ediscovery
 // This file decides which originals of forwards an export may show.
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -20,7 +21,7 @@ import (
 // forward is in the export's scope, or is itself one of the originals.
 type originals map[event.Offset][]event.Original
 
-// forwardInScope is a selected version of a message that has originals.
+// forwardInScope is a selected or further version of a message that has originals.
 type forwardInScope struct {
 	room event.RoomID
 	event.Posting
@@ -63,7 +64,7 @@ func (p *Prover) stateWithAllForwards(ctx context.Context) (*chat.State, error) 
 	return nil, chat.Refuse(chat.CodeUnavailable, "the pool is still looking up which messages are forwards: try again")
 }
 
-// forwards returns the messages of the scope up to an event that have recorded links.
+// forwards returns the messages of the scope up to an event, and the further versions, that have recorded links.
 func (m *caseMessages) forwards(ctx context.Context, now *chat.State, last event.Offset) ([]forwardInScope, error) {
 	var offsets []event.Offset
 	byOthers := m.ByOthers()
@@ -87,6 +88,12 @@ func (m *caseMessages) forwards(ctx context.Context, now *chat.State, last event
 		}
 		return nil
 	})
+	for _, version := range m.further {
+		if len(now.Forwards().LinksOf(version.Room, version.MessageID)) > 0 {
+			found = append(found, forwardInScope{version.Room, version.Posting})
+		}
+	}
+	slices.SortFunc(found, func(a, b forwardInScope) int { return cmp.Compare(a.Offset, b.Offset) })
 	return found, err
 }
 
@@ -241,29 +248,31 @@ func (o originals) refs() map[choose.Ref]bool {
 	return all
 }
 
-// leaveOutWithheld drops the originals of which the export withholds a version, or would if it were in its scope.
-func (o originals) leaveOutWithheld(log auditindex.Source, chosen *choose.Result) (err error) {
-	if chosen.Withholds == nil {
-		return nil
-	}
-	known := map[event.Offset]bool{}
-	isWithheld := func(version event.Posting) bool {
-		withheld, isKnown := known[version.Offset]
-		if isKnown || err != nil {
-			return withheld
+// leaveOutWithheld drops the originals of which the export withholds a version, or would if it were in its scope. It
+// returns the reason for each of their versions.
+func (o originals) leaveOutWithheld(log auditindex.Source, whyWithheld func(*event.Envelope) (string, error),
+) (reasons map[event.Offset]string, err error) {
+	reasons = map[event.Offset]string{}
+	isRead := map[event.Offset]bool{} // by the first version
+	isWithheld := func(original event.Original) bool {
+		first := original.Versions[0].Offset
+		for i := 0; i < len(original.Versions) && !isRead[first] && reasons[first] == "" && err == nil; i++ {
+			var run []event.Envelope
+			if run, err = log.Read(original.Versions[i].Offset, 1); err == nil {
+				reasons[first], err = whyWithheld(&run[0])
+			}
 		}
-		var run []event.Envelope
-		if run, err = log.Read(version.Offset, 1); err == nil {
-			known[version.Offset], err = chosen.Withholds(&run[0])
+		isRead[first] = true
+		for _, version := range original.Versions {
+			reasons[version.Offset] = reasons[first]
 		}
-		return known[version.Offset]
+		return reasons[first] != ""
 	}
 	for forward, list := range o {
-		o[forward] = slices.DeleteFunc(list, func(original event.Original) bool {
-			return slices.ContainsFunc(original.Versions, isWithheld)
-		})
+		o[forward] = slices.DeleteFunc(list, isWithheld)
 	}
-	return err
+	maps.DeleteFunc(reasons, func(_ event.Offset, reason string) bool { return reason == "" })
+	return reasons, err
 }
 
 // widen makes the record of an export cover its originals.

@@ -22,6 +22,8 @@ type caseMessages struct {
 	inScope func(*event.Envelope) bool
 	// originals are those of its forwards. Prover.cull sets them.
 	originals originals
+	// further has the further versions in the export of a legal hold, ascending. Prover.cull sets them.
+	further []furtherVersion
 }
 
 func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery) *caseMessages {
@@ -65,6 +67,14 @@ func (m *caseMessages) scopeTest() func(*event.Envelope) bool {
 	}
 	byOthers := m.ByOthers()
 	return func(e *event.Envelope) bool { return m.selects(e, byOthers) }
+}
+
+// selectionTest is scopeTest for any message of the log, in an export that ends with the event last.
+func (m *caseMessages) selectionTest(last event.Offset) func(*event.Envelope) bool {
+	inScope := m.scopeTest()
+	return func(e *event.Envelope) bool {
+		return e.Offset >= m.Asked().First && e.Offset <= last && !slices.Contains(m.Withheld, e.Room) && inScope(e)
+	}
 }
 
 // isChosen reports whether a room is among those of the case, even if it is withheld.

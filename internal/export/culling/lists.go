@@ -93,6 +93,15 @@ func (r Rows) place(e *event.Envelope, message *event.ChatMessage, roomName stri
 // lineEnds keeps a reason on one line, because programs read line ends within a cell in different ways.
 var lineEnds = strings.NewReplacer("\r\n", " ", "\r", " ", "\n", " ")
 
+// OfUnselected returns the row of the privilege log for a message outside the scope. It has no recipients, because no
+// export names those of such a message.
+func (r Rows) OfUnselected(u *Unselected) []string {
+	e := &event.Envelope{Offset: u.Offset, Meta: event.Meta{Room: u.Room}}
+	message := &event.ChatMessage{ID: u.MessageID, By: u.By, At: u.At, Replaces: event.Replaced{MessageID: u.VersionOf}}
+	reason := r.Guard(lineEnds.Replace(u.Reason))
+	return slices.Concat(r.posting(message), []string{"", reason}, r.place(e, message, u.RoomName))
+}
+
 // OfRoom returns the row of the privilege log for a room that is withheld as a whole. Its name is withheld too.
 func (Rows) OfRoom(room event.RoomID, messages int) []string {
 	reason := fmt.Sprintf("The whole room is withheld. Messages: %d", messages)

@@ -23,6 +23,8 @@ type Plan struct {
 	// Listed has the messages that the export lists without their texts, unless they are in Withheld. See AllExcept.
 	Listed   Ranges     `json:"listed,omitempty"`
 	Withheld []Withheld `json:"withheld,omitempty"` // ascending
+	// Unselected has the withheld messages outside the scope that the export would show otherwise, ascending.
+	Unselected []Unselected `json:"withheld_unselected,omitempty"`
 
 	// SealedKinds has the kinds of events with other texts that can quote a message, such as topics. See Sieve.Seals.
 	SealedKinds []string `json:"sealed_kinds,omitempty"`
@@ -48,6 +50,18 @@ func (p *Plan) AboutFiles() string {
 type Withheld struct {
 	Offset event.Offset `json:"offset"`
 	Reason string       `json:"reason"`
+}
+
+// Unselected is a withheld original of a forward, or a withheld further version. The proof lacks its event.
+type Unselected struct {
+	Offset    event.Offset    `json:"offset"`
+	Room      event.RoomID    `json:"room"`
+	RoomName  string          `json:"room_name,omitempty"` // empty for a direct conversation
+	MessageID uint64          `json:"message_id"`
+	VersionOf uint64          `json:"version_of,omitempty"`
+	By        event.Principal `json:"by"`
+	At        event.Time      `json:"at"` // of the posting
+	Reason    string          `json:"reason"`
 }
 
 // Fate is what an export does with a message of its scope.
@@ -89,7 +103,7 @@ const maxRanges = 1_500_000
 // Check returns an error if the plan is malformed.
 func (p *Plan) Check() error {
 	switch {
-	case p.Terms == "" && len(p.Withheld) == 0:
+	case p.Terms == "" && len(p.Withheld)+len(p.Unselected) == 0:
 		return errors.New("there are neither terms nor withheld messages")
 	case p.Terms == "" && (len(p.Listed) > 0 || p.Around != 0):
 		return errors.New("only an export by terms can list messages")

@@ -39,11 +39,11 @@ func (p *Plan) Lists() []string {
 
 // OfUnread returns the row of FileUnsearched for a file of a message.
 func (r Rows) OfUnread(file *UnreadFile, e *event.Envelope, roomName string) []string {
-	name := r.Guard(lineEnds.Replace(file.Name))
+	name, size := r.Guard(lineEnds.Replace(file.Name)), strconv.FormatUint(file.Size, 10)
 	if r.Plan.Fate(e.Offset) == IsWithheld {
-		name = withheldName
+		name, size = withheldName, ""
 	}
 	message, _ := event.MessageOf(e)
-	return slices.Concat([]string{name, strconv.FormatUint(file.Size, 10), file.Reason}, r.posting(&message),
+	return slices.Concat([]string{name, size, file.Reason}, r.posting(&message),
 		r.place(e, &message, roomName))
 }

@@ -46,8 +46,8 @@ type Case struct {
 	Originals map[event.Offset][]event.Original
 	// WithVersions adds the versions of the produced messages that the case does not select.
 	WithVersions bool
-	// Withholds, unless nil, reports whether the case would withhold a message if it selected it.
-	Withholds func(*event.Envelope) (bool, error)
+	// WhyWithheld, unless nil, returns why the case would withhold a message if it selected it, or "".
+	WhyWithheld func(*event.Envelope) (string, error)
 
 	// Index lets a case of only the selected events prove that they are all. Its marker is after Last, and the
 	// checkpoint has its commit. Other cases need none.

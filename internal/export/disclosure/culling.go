@@ -125,6 +125,12 @@ func (w *writing) endLists() error {
 	if len(w.lists.unread) > 0 {
 		return fmt.Errorf("the export lacks event %d, which has a file that was not searched", w.lists.unread[0].Offset)
 	}
+	for i := range w.Plan.Unselected {
+		row := w.lists.rows.OfUnselected(&w.Plan.Unselected[i])
+		if err := w.lists.out[culling.FilePrivilegeLog].Write(row); err != nil {
+			return err
+		}
+	}
 	for _, room := range w.Withheld {
 		row := w.lists.rows.OfRoom(room, w.WithheldMessages(room))
 		if err := w.lists.out[culling.FilePrivilegeLog].Write(row); err != nil {

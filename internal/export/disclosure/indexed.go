@@ -232,7 +232,7 @@ func (x *indexProof) open(e *event.Envelope, isOthers bool) (eventindex.Opening,
 		return eventindex.OpenTag, nil
 	case x.roomRanges.Excludes(e):
 		return eventindex.OpenPlace, nil
-	case eventindex.IsContent(e.Kind()) && !isOthers:
+	case eventindex.IsContent(e.Kind()) && !isOthers && !slices.Contains(x.OmittedKinds, e.Kind().String()):
 		return 0, fmt.Errorf("event %d: %w", e.Offset, ErrGrown)
 	}
 	return eventindex.OpenKind, nil

@@ -74,55 +74,21 @@ func (w *writing) findFurtherTexts(ctx context.Context) error {
 // entryFinder returns the entry of a message in the annex of versions, and adds it if needed.
 type entryFinder func(event.RoomID, event.MessageRef) *versions.Message
 
-// editedMessage has all versions of a message, ascending.
-type editedMessage struct {
-	room     event.RoomID
-	versions []event.MessageRef
-}
-
-// editedMessages returns the messages that were corrected or withdrawn in the rooms with produced messages.
-func (w *writing) editedMessages(ctx context.Context) (all []*editedMessage, err error) {
-	byVersion := map[event.Offset]*editedMessage{}
-	rooms := auditindex.Rooms(slices.Collect(maps.Keys(w.produced.rooms))...)
-	inRooms := auditindex.All{auditindex.Corrections(), rooms}
-	err = w.index.Find(1, event.Offset(w.Size), inRooms).Skim(ctx, w.Log, func(e *event.Envelope) error {
-		m, _ := event.MessageOf(e)
-		if m.Replaces.Offset == 0 || !w.produced.rooms[e.Room] {
-			return nil
-		}
-		message := byVersion[m.Replaces.Offset]
-		if message == nil {
-			first := event.MessageRef{MessageID: m.Replaces.MessageID, Offset: m.Replaces.Offset}
-			message = &editedMessage{e.Room, []event.MessageRef{first}}
-			all, byVersion[first.Offset] = append(all, message), message
-		}
-		message.versions = append(message.versions, event.MessageRef{MessageID: m.ID, Offset: e.Offset})
-		byVersion[e.Offset] = message
-		return nil
-	})
-	return all, err
-}
-
 // findVersions adds to each produced message those of its versions that are not produced, erased or withheld.
 func (w *writing) findVersions(ctx context.Context, entryOf entryFinder) error {
 	if len(w.produced.offsets) == 0 {
 		return nil
 	}
-	edited, err := w.editedMessages(ctx)
-	if err != nil {
-		return err
-	}
-	isProduced := func(version event.MessageRef) bool {
-		_, found := slices.BinarySearch(w.produced.offsets, version.Offset)
+	isProduced := func(e *event.Envelope) bool {
+		_, found := slices.BinarySearch(w.produced.offsets, e.Offset)
 		return found
 	}
-	first := event.Offset(w.Size)
-	isOutside := func(m *editedMessage) bool { return !slices.ContainsFunc(m.versions, isProduced) }
-	edited = slices.DeleteFunc(edited, isOutside)
-	for _, message := range edited {
-		first = min(first, message.versions[0].Offset)
+	size, rooms := event.Offset(w.Size), slices.Collect(maps.Keys(w.produced.rooms))
+	further, err := w.index.CorrectionsWithin(size, nil, rooms, nil).FurtherVersions(ctx, w.Log, isProduced)
+	if err != nil || len(further) == 0 {
+		return err
 	}
-	redact, err := w.RedactionFrom(ctx, w.Log, first, event.Offset(w.Size))
+	redact, err := w.RedactionFrom(ctx, w.Log, further[0].Offset, size)
 	if err != nil {
 		return err
 	}
@@ -130,45 +96,40 @@ func (w *writing) findVersions(ctx context.Context, entryOf entryFinder) error {
 	if err != nil {
 		return err
 	}
-	for _, message := range edited {
-		shownAt := message.versions[slices.IndexFunc(message.versions, isProduced)]
-		for _, ref := range slices.DeleteFunc(message.versions, isProduced) {
-			posting, isShown, err := w.showsVersion(ref.Offset, redact)
-			if err != nil {
-				return err
-			}
-			if !isShown {
-				continue
-			}
-			version, err := w.versionOf(posting, tree)
-			if err != nil {
-				return err
-			}
-			if err := w.shareFilesOf(&version.Head.Envelope, &w.versions.Files); err != nil {
-				return err
-			}
-			entry := entryOf(message.room, shownAt)
-			entry.Versions = append(entry.Versions, version)
-			w.NoteVersion(&version.Head.Envelope)
+	for _, other := range further {
+		isShown, err := w.showsVersion(other.Offset, redact)
+		if err != nil {
+			return err
 		}
+		if !isShown {
+			continue
+		}
+		version, err := w.versionOf(other.Posting, tree)
+		if err != nil {
+			return err
+		}
+		if err := w.shareFilesOf(&version.Head.Envelope, &w.versions.Files); err != nil {
+			return err
+		}
+		entry := entryOf(other.Room, other.Selected)
+		entry.Versions = append(entry.Versions, version)
+		w.learnLinks(&version.Head.Envelope)
+		w.NoteVersion(&version.Head.Envelope)
 	}
 	return nil
 }
 
 // showsVersion reports whether a version that is not produced is neither erased nor withheld.
-func (w *writing) showsVersion(offset event.Offset, redact func(*event.Envelope) event.Envelope,
-) (posting event.Posting, isShown bool, err error) {
+func (w *writing) showsVersion(offset event.Offset, redact func(*event.Envelope) event.Envelope) (bool, error) {
 	run, err := w.Read(offset, 1)
 	if err != nil || redact(&run[0]).Erased || w.Plan.Fate(offset) == culling.IsWithheld {
-		return posting, false, err
+		return false, err
 	}
-	if w.Withholds != nil {
-		if isWithheld, err := w.Withholds(&run[0]); isWithheld || err != nil {
-			return posting, false, err
-		}
+	if w.WhyWithheld == nil {
+		return true, nil
 	}
-	m, _ := event.MessageOf(&run[0])
-	return postingOf(offset, &m), true, nil
+	reason, err := w.WhyWithheld(&run[0])
+	return reason == "", err
 }
 
 // findReplacements adds the texts that have replaced produced messages, unless the export has the removal itself.
@@ -214,7 +175,7 @@ func (w *writing) findReplacements(ctx context.Context, entryOf entryFinder) err
 
 func (w *writing) mayReplaceWithheld(removal *event.MessagesRemoved) bool {
 	isWithheld := func(message event.MessageRef) bool { return w.Plan.Fate(message.Offset) == culling.IsWithheld }
-	return removal.Until != 0 && w.Withholds != nil || slices.ContainsFunc(removal.Messages, isWithheld)
+	return removal.Until != 0 && w.WhyWithheld != nil || slices.ContainsFunc(removal.Messages, isWithheld)
 }
 
 // removedBy returns those of some ascending messages of its room that the removal at an offset names.

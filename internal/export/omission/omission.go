@@ -49,8 +49,11 @@ func For(s Scope) *Omission {
 	isLeftOutAnyway := func(k event.Kind) bool {
 		return s.WithoutMatches && WithMatchesOnly(k) || s.WithholdsRooms && WithAllRoomsOnly(k)
 	}
-	return &Omission{kinds: slices.DeleteFunc(event.KindsRevealing(s.concealed()), isLeftOutAnyway),
-		sealsPurges: s.isForOutsiders(), sealed: map[event.Offset]bool{}}
+	kinds := slices.DeleteFunc(event.KindsRevealing(s.concealed()), isLeftOutAnyway)
+	if s.SelectedOnly && s.WithholdsMessages { // they would be sealed, but their stored bytes have the files' sizes
+		kinds = slices.Insert(kinds, 0, event.KindFileUploaded)
+	}
+	return &Omission{kinds: kinds, sealsPurges: s.isForOutsiders(), sealed: map[event.Offset]bool{}}
 }
 
 // Omits reports whether the export leaves out an event that it would select otherwise.

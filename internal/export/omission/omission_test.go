@@ -30,7 +30,8 @@ func TestEachKindOfEventInEachKindOfExport(t *testing.T) {
 				shows = traits.Reveals.Has(event.RevealsHolds | event.RevealsSupervision)
 			}
 			want := quotes && (s.WithholdsRooms || s.WithholdsMessages) || shows && s.WithoutMatches ||
-				kind == event.KindWallRefused && s.FollowsPeople && (s.SelectedOnly || s.WithoutMatches)
+				kind == event.KindWallRefused && s.FollowsPeople && (s.SelectedOnly || s.WithoutMatches) ||
+				kind == event.KindFileUploaded && s.SelectedOnly && s.WithholdsMessages
 			inEveryFormat := s.WithoutMatches && WithMatchesOnly(kind) || s.WithholdsRooms && WithAllRoomsOnly(kind)
 			omission := For(s)
 			omits := omission.Omits(&event.Envelope{Event: event.New(kind)})

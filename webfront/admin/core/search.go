@@ -107,7 +107,7 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 		what = "left out: all or part of the contents of "
 		count, why = counts.Unsearched(), " ("+counts.Reasons()+")"
 		if WantsAllTexts(r) { // only then does the record say that the answer has names
-			recorded := slices.DeleteFunc(within, func(file desk.FileWithin) bool { return file.Forwarded })
+			recorded := slices.DeleteFunc(within, func(file desk.FileWithin) bool { return file.Outside })
 			unsearched, err := desk.Unsearched(recorded, q.InFiles)
 			if err != nil {
 				return err

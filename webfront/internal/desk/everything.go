@@ -18,8 +18,11 @@ type Hits struct {
 }
 
 // FindMessages is Find, and adds what anybody wrote in some ranges, such as direct conversations. They are in the rooms
-// of the question, if it names rooms.
+// of the question, if it names rooms. Within a legal hold, it also searches the FurtherVersions.
 func (d *Desk) FindMessages(ctx context.Context, q Question, byOthers recipients.Received, n int) (Hits, error) {
+	if err := d.addFurtherVersions(ctx, &q, byOthers); err != nil {
+		return Hits{}, err
+	}
 	page, total, err := d.Find(ctx, q, n)
 	own := Hits{page, total}
 	if err != nil || len(byOthers) == 0 {
@@ -33,7 +36,7 @@ func (d *Desk) FindMessages(ctx context.Context, q Question, byOthers recipients
 // there.
 func (d *Desk) findWithin(ctx context.Context, q Question, ranges recipients.Received, n int,
 ) (anybody Hits, own int, err error) {
-	q.Rooms, q.within = ranges.Rooms(), ranges.Has
+	q.Rooms, q.within, q.further = ranges.Rooms(), ranges.Has, nil
 	if _, own, err = d.Find(ctx, q, 0); err != nil {
 		return Hits{}, 0, err
 	}

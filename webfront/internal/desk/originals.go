@@ -157,6 +157,7 @@ func (d *Desk) addVersion(to *adminapi.Original, m *history.Message) {
 }
 
 // AddOriginalsToHits gives the forwards among some hits their originals, and returns those for the record of the read.
+// It also returns the hits that are further versions, which the scope of that record does not cover either.
 func (d *Desk) AddOriginalsToHits(ctx context.Context, hits []SearchHit) (shown []event.Hit, err error) {
 	for i := range hits {
 		hit := &hits[i]
@@ -167,6 +168,9 @@ func (d *Desk) AddOriginalsToHits(ctx context.Context, hits []SearchHit) (shown 
 			return nil, err
 		}
 		shown = adminapi.AppendShown(shown, hit.Originals)
+		if hit.isFurther {
+			shown = append(shown, event.Hit{Room: hit.Room, MessageID: hit.ID})
+		}
 	}
 	return shown, nil
 }

@@ -34,6 +34,8 @@ type Question struct {
 
 	within  func(event.RoomID, event.Offset) bool // nil: all messages
 	hasFile bool                                  // only messages with a file
+
+	further map[event.Offset]*auditindex.FurtherVersion // that Hold adds to the people, ranges and period
 }
 
 // SearchHit is a version of a message that was found, or another text.
@@ -51,7 +53,8 @@ type SearchHit struct {
 
 	Excerpts []excerpt.OfFile `json:"excerpts,omitempty" doc:"with file_contents: of its files that have the words"`
 
-	posted event.Time
+	posted    event.Time
+	isFurther bool // see Question.further
 }
 
 // MaxCounted is up to where a search counts.
@@ -93,13 +96,18 @@ func (d *Desk) prepare(ctx context.Context, q Question) (*asked, error) {
 	return a, nil
 }
 
-// covers reports whether a message passes the filters of the question.
-func (a *asked) covers(room event.RoomID, m *history.Message) bool {
+// selects reports whether a version is within the rooms, people, ranges and period of the question.
+func (a *asked) selects(room event.RoomID, m *history.Message) bool {
 	inPeriod := m.At >= a.From && (a.To == 0 || m.Place().At <= a.To)
 	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || !inPeriod {
 		return false
 	}
-	if m.Erased || m.Replaces.Withdrawn || a.within != nil && !a.within(room, m.Offset) {
+	return a.within == nil || a.within(room, m.Offset)
+}
+
+// covers reports whether a message passes the filters of the question.
+func (a *asked) covers(room event.RoomID, m *history.Message) bool {
+	if m.Erased || m.Replaces.Withdrawn || !a.selects(room, m) && a.further[m.Offset] == nil {
 		return false
 	}
 	return !a.hasFile || slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile })
@@ -156,6 +164,15 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 	}
 	if err := d.eachForward(ctx, a, add); err != nil {
 		return nil, nil, err
+	}
+	for _, version := range a.further {
+		m, err := d.storedAt(ctx, version.Room, version.MessageRef)
+		if err != nil {
+			return nil, nil, err
+		}
+		if m != nil {
+			add(version.Room, m)
+		}
 	}
 	events := d.Index.Find(upTo+1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
 	events.Add(d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindMessagesRemoved)}))
@@ -223,7 +240,8 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	at := d.hitTime(m)
 	return &SearchHit{Room: h.Room, RoomName: room.Info.Name, Actor: d.actor(m.By, m.At),
 		MessageVersion: d.readVersionOf(m, unlogged), InThread: thread, Earlier: m.Newest != 0,
-		Replaces: m.Replaces.MessageID, First: m.Replaces.Original(), posted: at}, at, nil
+		Replaces: m.Replaces.MessageID, First: m.Replaces.Original(), posted: at,
+		isFurther: a.further[m.Offset] != nil}, at, nil
 }
 
 // Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.

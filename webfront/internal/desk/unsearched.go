@@ -27,7 +27,7 @@ type FileWithin struct {
 	at        string
 	offset    event.Offset
 
-	Forwarded bool // only the original of a forward has it, so its message can be outside the question
+	Outside bool // its message is the original of a forward or a further version, so it can be outside the question
 }
 
 // FilesWithin returns the files within the rooms, people and period of a question, whatever its words, in the order of
@@ -36,6 +36,9 @@ type FileWithin struct {
 func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText, most int,
 ) (within []FileWithin, complete bool, err error) {
 	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms, Hold: q.Hold}
+	if err := d.addFurtherVersions(ctx, &q, byOthers); err != nil {
+		return nil, false, err
+	}
 	uploads, err := d.Matching(ctx, q, byOthers, texts)
 	if err != nil {
 		return nil, false, err
@@ -48,7 +51,8 @@ func (d *Desk) FilesWithin(ctx context.Context, q Question, byOthers recipients.
 		for i := range hits {
 			hit := &hits[i]
 			for _, file := range hit.Files {
-				files[file] = FileWithin{file, hit.Room, hit.RoomName, hit.ID, hit.By, hit.At, hit.Offset, false}
+				files[file] = FileWithin{file, hit.Room, hit.RoomName, hit.ID, hit.By, hit.At, hit.Offset,
+					hit.isFurther}
 			}
 		}
 	}
@@ -83,8 +87,9 @@ func (d *Desk) forwardedFiles(ctx context.Context, q Question, byOthers recipien
 	anybody.people = nil
 	var links []*forwards.Link
 	for link := range d.State.Forwards().Links() {
-		if d.coversForward(&anybody, link) &&
-			(own.people.Allows(link.Message.By, link.Message.At) || byOthers.Has(link.Room, link.Message.Offset)) {
+		forward := &link.Message
+		isTheirs := own.people.Allows(forward.By, forward.At) || byOthers.Has(link.Room, forward.Offset)
+		if q.further[forward.Offset] != nil || isTheirs && d.coversForward(&anybody, link) {
 			links = append(links, link)
 		}
 	}

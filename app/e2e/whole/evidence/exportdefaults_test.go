@@ -158,6 +158,9 @@ func TestDefaultExportOmitsAdministration(t *testing.T) {
 	r.post(r.bob, "zqremoved")
 	alice.Must(`PATCH %s {"topic":"zqtopic"}`, r.path)
 	alice.Must(`POST %s/messages/remove?reason=asked {"user_uri":["bob","zqstranger"],"remove":true}`, r.path)
+	r.post(r.bob, "zqreplaced")
+	alice.Must(`POST %s/messages/remove?reason=asked {"filter":"zqreplaced","user_uri":["bob","zqstranger"],`+
+		`"replace_message":"zqinstead"}`, r.path)
 	r.asAlice("GET /messages?text=zqsought")
 	const others = " -zqstranger -zqinquiry -zqimported -"
 	for _, format := range []string{"csv", "jsonl", "eml", "lyncxml", "actiance", "rsmf"} {
@@ -165,7 +168,7 @@ func TestDefaultExportOmitsAdministration(t *testing.T) {
 			"user=alice", "room=Desk", "user=alice&room=Desk", "user=alice&since=2019-01-01T00:00:00Z",
 		} {
 			exported, _ := r.verifiedExport(subject + "&format=" + format)
-			checkWords(t, subject+" as "+format, exported, "zqown"+others+inquiry)
+			checkWords(t, subject+" as "+format, exported, "zqown zqinstead"+others+inquiry)
 		}
 	}
 	exported, _ := r.verifiedExport("user=alice")
@@ -272,4 +275,62 @@ func TestExportOfAHoldHasEveryVersion(t *testing.T) {
 	r.officer.Must(`POST /holds/Heron/marks {"room":"Desk","message_id":%d,"mark":"withhold","reason":"advice"}`, id)
 	exported, _ := r.verifiedExport("hold=Heron")
 	checkWords(t, "the export after the mark", exported, "zqfirst -zqinperiod -zqlater")
+	privileged := pooltest.ZipContents(t, r.officer.Must("GET /case/zip?hold=Heron").Text, culling.FilePrivilegeLog)
+	if rows := strings.Count(privileged, ",advice,Desk,"); rows != 2 {
+		t.Errorf("the privilege log has %d rows for two versions: %s", rows, privileged)
+	}
+}
+
+func TestTermsSearchEveryVersionThatAHoldCovers(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	edit := func(id uint64, text string) {
+		r.as(r.bob, `PUT %s/posts/%d {"key":%q,"text":%[3]q,"files":[]}`, r.path, id, text)
+	}
+	now := func() string { return r.pool.Now().Format(time.RFC3339Nano) }
+	open := r.openRoom("Open")
+	r.as(r.bob, `POST /rooms/%s/posts {"key":"1","text":"zqoriginal zqforwarded"}`, open)
+	edited, deleted := r.post(r.bob, "news zqearlier"), r.post(r.bob, "news zqdeleted")
+	edit(r.post(r.bob, "news zqoutside"), "news zqoutsidetoo")
+	since := now()
+	edit(edited, "zqmiddle")
+	r.as(r.bob, "DELETE %s/posts/%d?key=gone", r.path, deleted)
+	late, forward := r.post(r.bob, "zqinperiod"), r.post(r.bob, "zqlook")
+	r.post(r.bob, "zqplain")
+	until := now()
+	edit(late, "news zqlater")
+	edit(forward, "see https://chat.test/#"+open+"/1")
+	r.pool.AwaitProjections()
+	subjects := []string{`"rooms":["Desk"]`, `"user_uri":["alice"]`, `"user_uri":["bob"],"with_rooms":false`}
+	for i, subject := range subjects {
+		hold := fmt.Sprint("Heron", i)
+		r.officer.Must(`PUT /holds/%s {%s,"start_date":%q,"end_date":%q}`, hold, subject, since, until)
+		const found = "zqearlier zqdeleted zqlater -zqoutside -zqplain"
+		for _, route := range []string{"/messages", "/messages/page"} {
+			search := func(word string) string {
+				return r.officer.Must("GET %s?hold=%s&filter=%s", route, hold, word).Text
+			}
+			checkWords(t, subject+" at "+route, search("news"), found+" -zqmiddle")
+			checkWords(t, subject+" at "+route, search("zqoriginal"), "zqforwarded -zqlater")
+		}
+		exported, _ := r.verifiedExport("around=0&filter=news&hold=" + hold)
+		checkWords(t, subject+" by terms", exported, found+" zqmiddle zqinperiod -zqlook")
+		exported, _ = r.verifiedExport("around=0&filter=zqoriginal&hold=" + hold)
+		checkWords(t, subject+" by the terms of an original", exported, "zqlook zqforwarded -zqlater")
+	}
+	withoutHold := r.officer.Must("GET /messages/page?filter=news&start_date=%s&end_date=%s", since, until)
+	checkWords(t, "a search of the period", withoutHold.Text, "-zq")
+}
+
+func TestExportDoesNotShowTheSizeOfAWithheldFile(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	id, file := r.uploadText("zqmemo.txt", "zqmemo")
+	withheld := r.post(r.alice, "advice", file)
+	r.post(r.alice, "plain", r.upload("zqproduced.txt"))
+	for _, subject := range []string{"", "room=Desk&", "user=alice&", "user=bob&"} {
+		query := fmt.Sprintf("%swithhold_message=Desk/%d=advice", subject, withheld)
+		exported, _ := r.verifiedExport(query)
+		checkWords(t, query, exported, "zqproduced -zqmemo -"+id) // its upload has the id beside the size
+	}
 }

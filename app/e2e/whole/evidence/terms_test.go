@@ -114,7 +114,7 @@ func TestUnsearchedFilesAreNamed(t *testing.T) {
 			got = append(got, strings.Join(append(row[:3], row[4]), " "))
 		}
 		alice := " other type " + strings.TrimPrefix(pooltest.UserAddress("alice"), "sip:")
-		want := []string{"produced.doc 3" + alice, "'=listed.doc 4" + alice, "(withheld) 5" + alice}
+		want := []string{"produced.doc 3" + alice, "'=listed.doc 4" + alice, "(withheld) " + alice}
 		if !slices.Equal(got, want) || strings.Contains(pooltest.Decoded(t, zipped), "zqsecret") {
 			t.Errorf("%s has %q, want %q, or the export names the withheld file", culling.FileUnsearched, got, want)
 		}

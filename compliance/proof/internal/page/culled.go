@@ -137,6 +137,10 @@ func (c Culled) choice() (rows html) {
 		rows += markup(`<dt>Withheld</dt><dd>%s, with recipients and reasons in %s</dd>`,
 			count(c.WithheldMessages, "message", "messages"), link(culling.FilePrivilegeLog))
 	}
+	if len(c.Unselected) > 0 {
+		rows += markup(`<dt>Withheld originals and versions</dt><dd>%s, with reasons in %s</dd>`,
+			count(len(c.Unselected), "message", "messages"), link(culling.FilePrivilegeLog))
+	}
 	return rows
 }
 

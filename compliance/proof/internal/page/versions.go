@@ -31,7 +31,7 @@ func (b *Book) furtherTexts(offset event.Offset) (out html) {
 		x := &entry{offset: v.Event, message: &m, files: contents.Linked(&v.Head.Envelope)}
 		out += markup(`<blockquote><p class="fields">%s by %s %s on %s · message %d · event %d</p>%s</blockquote>`,
 			deed, own(v.AuthorName), own(m.By.Address()), moment(m.At), m.ID, v.Event,
-			b.body(x, mentioned.NamesOf(v.Mentioned)))
+			b.body(x, mentioned.NamesOf(v.Mentioned))+b.originals(v.Event))
 	}
 	for _, r := range message.Replacements {
 		out += markup(`<blockquote><p class="fields">Replacement by %s on %s · event %d</p>`+

@@ -60,6 +60,9 @@ type Request struct {
 
 	// Replacements has the texts that administrators have put in the place of messages, by the messages' offsets.
 	Replacements map[event.Offset]string
+	// Further has the versions outside the scope that come with a message, by the offset of a version in the scope.
+	// They are searched as a part of that version.
+	Further map[event.Offset][]*event.Envelope
 }
 
 // Result is a plan, and what the exporter should know about it.
@@ -70,8 +73,9 @@ type Result struct {
 	Outside  []Ref         // of the request: none of their versions is in the scope
 	Quoting  []Ref         // are withheld because they have words or files of a withheld message
 
-	// Withholds reports whether a message is withheld, or would be if it were in the scope. It is nil if none can be.
-	Withholds func(*event.Envelope) (bool, error)
+	// WhyWithheld returns why a message is withheld, or would be if it were in the scope, or "". It is nil if none can
+	// be.
+	WhyWithheld func(*event.Envelope) (string, error)
 }
 
 // version is a message of the scope.
@@ -151,18 +155,21 @@ func Plan(log Log, request Request) (Result, error) {
 	}
 	c.findOutside()
 	if len(c.Withhold) > 0 {
-		c.Withholds = c.withholds
+		c.WhyWithheld = c.whyWithheld
 	}
 	return c.Result, nil
 }
 
-func (c *chooser) withholds(e *event.Envelope) (bool, error) {
+func (c *chooser) whyWithheld(e *event.Envelope) (string, error) {
 	m, _ := event.MessageOf(e)
-	if c.room(e.Room).reasons[m.ID] != "" {
-		return true, nil
+	if reason := c.room(e.Room).reasons[m.ID]; reason != "" {
+		return reason, nil
 	}
-	_, reason, err := c.withheld.reasonFor(e)
-	return reason != "", err
+	how, reason, err := c.withheld.reasonFor(e)
+	if reason == "" {
+		return "", err
+	}
+	return how + reason, err
 }
 
 func (c *chooser) room(id event.RoomID) *room {
@@ -275,23 +282,40 @@ func (c *chooser) add(e *event.Envelope) error {
 	r := c.room(e.Room)
 	r.link(e)
 	r.scope = append(r.scope, version{offset: e.Offset, id: m.ID, posted: m.At})
-	if c.Terms != "" && c.hasTerms(e, &m) {
-		r.hits = append(r.hits, m.ID)
-		c.Hits++
+	c.search(e, &m, m.ID)
+	c.addUnread(e.Offset, e.Room, &m)
+	for _, further := range c.Further[e.Offset] {
+		other, _ := event.MessageOf(further)
+		c.search(further, &other, m.ID)
+		reason, err := c.whyWithheld(further)
+		if err != nil {
+			return err
+		}
+		if reason == "" { // otherwise the names of its files must not show
+			c.addUnread(e.Offset, e.Room, &other)
+		}
 	}
-	c.addUnread(e, &m)
 	return c.withholdIfQuoting(e)
 }
 
-// addUnread notes the unread files of a message that no earlier one has.
-func (c *chooser) addUnread(e *event.Envelope, m *event.ChatMessage) {
+// search makes the message with an id of the scope a hit if one of its versions has the terms.
+func (c *chooser) search(e *event.Envelope, m *event.ChatMessage, id uint64) {
+	if c.Terms != "" && c.hasTerms(e, m) {
+		r := c.room(e.Room)
+		r.hits = append(r.hits, id)
+		c.Hits++
+	}
+}
+
+// addUnread notes the unread files of a version that no earlier one has. Their rows name the event at an offset.
+func (c *chooser) addUnread(offset event.Offset, room event.RoomID, m *event.ChatMessage) {
 	if c.Unread == nil {
 		return
 	}
 	for _, file := range c.Unread(m) {
 		if !c.isUnread[file] {
 			c.isUnread[file] = true
-			file.Offset, file.Room, file.MessageID, file.By, file.At = e.Offset, e.Room, m.ID, m.By, m.At
+			file.Offset, file.Room, file.MessageID, file.By, file.At = offset, room, m.ID, m.By, m.At
 			c.unread = append(c.unread, file)
 		}
 	}

@@ -53,7 +53,7 @@ func (a *API) listUnsearched(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(within, func(file desk.FileWithin) bool { return file.Forwarded }) {
+	if slices.ContainsFunc(within, func(file desk.FileWithin) bool { return file.Outside }) {
 		scope = event.Disclosure{} // an original can be of any room, author and time
 	}
 	scope.Messages, scope.Details = false, true // the answer has names, and no texts
