@@ -77,7 +77,7 @@ func TestDesk(t *testing.T) {
 	page("Search")
 	b.enter(field("Purpose"), "Inquiry 7")
 	b.enter(field("Words"), "Zeppelin"+consoleTab+consoleTab+"O"+consoleTab+"nobody"+enterKey+enterKey)
-	b.find(`//div[label="Written by"]/p[@role="alert"][contains(., "nobody")]`)
+	b.find(`//div[label="People"]/p[@role="alert"][contains(., "nobody")]`)
 	b.click(`//button[@aria-label="Remove nobody"]`)
 	b.press(enterKey)
 	b.find(`//*[@role="status"][.="Found 2 messages, oldest first."]`)

@@ -76,7 +76,7 @@ func TestConsoleAndCommandsGiveOneAnswer(t *testing.T) {
 	})
 	b.visit("#/search")
 	b.enter(field("Purpose"), "Inquiry")
-	b.enter(field("Written by"), "Research"+enterKey)
+	b.enter(field("People"), "Research"+enterKey)
 	b.run(nil, `document.querySelector("[name=filter]").value = "zeppelin\nballoon"`) // as by pasting
 	b.enter(field("Words"), enterKey)
 	b.find(`//*[@role="status"][.="Found 3 messages, newest first."]`)

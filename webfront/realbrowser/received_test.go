@@ -25,7 +25,7 @@ func TestSearchForWhatSomebodyReceived(t *testing.T) {
 	b.click(`//button[.="Audrey"]`)
 	field := func(label string) string { return labelled("//main", label) }
 	b.enter(field("Purpose"), "Inquiry 7")
-	b.enter(field("Written by"), "bob"+enterKey)
+	b.enter(field("People"), "bob"+enterKey)
 	b.enter(field("Words"), "zeppelin"+enterKey)
 	b.find(`//*[@role="status"][.="Found 1 message, newest first."]`)
 	b.find(`//a[.="Export for eDiscovery"][contains(@href, "with_rooms=true")]`)

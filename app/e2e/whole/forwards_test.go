@@ -253,6 +253,8 @@ func (s *forwardScene) expectOriginalsInExports(original uint64) {
 	s.expect("Sales with all events", s.export("--room", "Sales", "--selected-only=false"), whole...)
 	s.expect("what Bob wrote", s.export("--user", "bob", "--with-rooms=false"), whole[:4]...) // he sought "heron"
 	s.expect("without files", s.export("--room", "Sales", "--option", "files=false"), "on friday", "not in this export")
+	s.expect("Cat's link beside its message", s.export("--room", "Sales", "--room", "Research"), "heron",
+		"elsewhere in this export")
 	leftOut := []string{"clients", "left out", "-downgraded", "-on friday", "-note.txt", "-Research", "-ann@"}
 	s.expect("Cat's export", s.export("--user", "cat"), leftOut...)
 	s.expect("a withheld room", s.export("--room", "Sales", "--withhold-room", "Research"), leftOut...)

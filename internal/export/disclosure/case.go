@@ -152,7 +152,8 @@ type writing struct {
 
 	mentioned mentioned.Names
 	annex     forwarded.Annex
-	hasLinks  map[event.Offset]bool // the messages in annex.Links
+	hasLinks  map[event.Offset]bool     // the messages in annex.Links
+	shownIDs  map[event.RoomID][]uint64 // of the messages whose text the export has
 	produced  producedMessages
 	versions  versions.Annex
 
@@ -177,6 +178,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 			Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
 	w.copied, w.hasLinks = map[event.FileID]bool{}, map[event.Offset]bool{}
+	w.shownIDs = map[event.RoomID][]uint64{}
 	w.produced = newProducedMessages()
 	w.about.WithoutMatches, w.about.Narrowing = asked.WithoutMatches, narrowingOf(&asked)
 	w.withoutQueries = asked.WithoutAdministration

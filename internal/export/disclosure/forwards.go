@@ -18,9 +18,12 @@ import (
 	"parley/projections/chat/forwards"
 )
 
-// learnLinks notes the links of a produced message to other messages. Other events have none.
+// learnLinks notes a produced message, and its links to other messages. Other events have none.
 func (w *writing) learnLinks(e *event.Envelope) {
-	m, _ := event.MessageOf(e)
+	m, isMessage := event.MessageOf(e)
+	if isMessage && !e.Erased {
+		w.shownIDs[e.Room] = append(w.shownIDs[e.Room], m.ID)
+	}
 	targets := forwards.Targets(&m)
 	if len(targets) == 0 || w.hasLinks[e.Offset] {
 		return
@@ -60,6 +63,7 @@ func (w *writing) writeForwards(ctx context.Context, made *proof.Proof) error {
 			w.annex.Links[i].Original = first
 		}
 	}
+	w.markLinksWithinExport()
 	index, err := forwarded.NewIndex(&w.annex)
 	if err != nil {
 		return err
@@ -74,6 +78,18 @@ func (w *writing) writeForwards(ctx context.Context, made *proof.Proof) error {
 	made.Require(proof.FeatureForwards)
 	w.signed[forwarded.File], err = w.whole(forwarded.File, encoded)
 	return err
+}
+
+// markLinksWithinExport marks the links without an original whose message the export has for another reason.
+func (w *writing) markLinksWithinExport() {
+	for _, ids := range w.shownIDs {
+		slices.Sort(ids)
+	}
+	for i := range w.annex.Links {
+		if link := &w.annex.Links[i]; link.Original == 0 {
+			_, link.Elsewhere = slices.BinarySearch(w.shownIDs[link.ToRoom], link.ToID)
+		}
+	}
 }
 
 func (w *writing) isAfterCheckpoint(version event.Posting) bool {

@@ -37,8 +37,13 @@ type Link struct {
 	Event     event.Offset `json:"event"`
 	ToRoom    event.RoomID `json:"to_room"`
 	ToID      uint64       `json:"to_message_id"`      // as in the link
-	Original  event.Offset `json:"original,omitempty"` // the event of its first version here; 0: it is left out
+	Original  event.Offset `json:"original,omitempty"` // the event of its first version here; 0: none
+	// Elsewhere says of a link without an original that the export has the linked message for another reason.
+	Elsewhere bool `json:"elsewhere,omitempty"`
 }
+
+// IsLeftOut reports whether the export lacks the linked message.
+func (l Link) IsLeftOut() bool { return l.Original == 0 && !l.Elsewhere }
 
 // Original is a forwarded message.
 type Original struct {
@@ -140,13 +145,13 @@ func (x *Index) LinksOf(message event.Offset) []Link {
 	return x.links[message]
 }
 
-// OriginalOf returns the original of a link, or nil if it is left out.
+// OriginalOf returns the original of a link, or nil if it has none.
 func (x *Index) OriginalOf(link Link) *Original { return x.originals[link.Original] }
 
-// CountLeftOut returns the number of links without an original.
+// CountLeftOut returns the number of links whose message the export lacks.
 func (a *Annex) CountLeftOut() (count int) {
 	for _, link := range a.Links {
-		if link.Original == 0 {
+		if link.IsLeftOut() {
 			count++
 		}
 	}
@@ -171,7 +176,11 @@ func (x *Index) CSV(guard func(string) string) []byte {
 		}
 		original := x.OriginalOf(link)
 		if original == nil {
-			write(forward("left out", guard(string(link.ToRoom)), fmt.Sprint(link.ToID)))
+			state := "elsewhere in this export"
+			if link.IsLeftOut() {
+				state = "left out"
+			}
+			write(forward(state, guard(string(link.ToRoom)), fmt.Sprint(link.ToID)))
 			continue
 		}
 		for i := range original.Versions {

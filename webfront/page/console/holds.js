@@ -366,7 +366,9 @@ async function preview(name, h, old, lost, notes) {
   const effect = el(
     "p",
     { class: "dim" },
-    "Nobody can remove these messages or their files, and they do not expire. The people are not told.",
+    "Nobody can remove these messages or their files, and they do not expire. ",
+    "The hold also keeps their other versions and the messages that they forward, which are not counted here. ",
+    "The people are not told.",
   );
   return formDialog(
     `${old ? "Change" : "Set"} the hold ${name}?`,

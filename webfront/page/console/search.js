@@ -96,7 +96,7 @@ const fields = () => [
       ["oldest", "Oldest first"],
     ],
   },
-  { name: "user_uri", label: "Written by", kind: "list", suggest: "members", placeholder: "Anybody" },
+  { name: "user_uri", label: "People", kind: "list", suggest: "members", placeholder: "Anybody" },
   { name: "room", label: "In the rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
   ...dayFields("start_date", "end_date"),
   withRooms,

@@ -61,8 +61,12 @@ func (c *forwardChain) below(message event.Offset) (out html) {
 		if c.links++; c.links > maxOriginals {
 			break
 		}
-		if original == nil {
+		if link.IsLeftOut() {
 			out += `<p class="gone">The message that this links to is left out.</p>`
+			continue
+		}
+		if original == nil {
+			out += `<p class="fields">The message that this links to is elsewhere in this export.</p>`
 			continue
 		}
 		c.drawn[link.Original] = true
