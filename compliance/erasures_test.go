@@ -16,6 +16,7 @@ import (
 	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 // expire lets two days pass, and purges a room whose category keeps messages for one day.
@@ -29,7 +30,8 @@ func (f *firm) expire(id event.RoomID) {
 	f.Wait(48 * time.Hour)
 	room, _ := f.State().Room(id)
 	f.onNode(&chat.PurgeMessages{Room: id, Until: until, First: event.MessageRef{MessageID: 1, Offset: 1},
-		Last: event.MessageRef{MessageID: room.LastMessage, Offset: f.Head()}})
+		Last:     event.MessageRef{MessageID: room.LastMessage, Offset: f.Head()},
+		KeepsSum: holds.Sum(f.State().Keeps(id))})
 }
 
 func (f *firm) wipe(by event.Principal, room event.RoomID) {

@@ -11,8 +11,12 @@ package retention
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
+	"parley/internal/base/wait"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -28,6 +32,9 @@ const (
 
 // History returns the messages of a room with first <= id <= last, oldest first.
 type History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
+
+// KeptVersions returns what legal holds keep in a room because their keeps cover another version of the message.
+type KeptVersions func(ctx context.Context, s *chat.State, room event.RoomID, keeps []event.Keep) ([]event.Keep, error)
 
 // Reviewed returns the offset before the first message of a room that a review needs. nil: there are no reviews.
 type Reviewed func(ctx context.Context, room event.RoomID) (event.Offset, error)
@@ -54,35 +61,65 @@ type Plan struct {
 	Commands []*chat.PurgeMessages
 	// Links counts for each file the due and waiting messages that link to it.
 	Links map[event.FileID]uint64
+	// Keeps has what holds keep, with all versions, and what minimum retentions keep.
+	Keeps []event.Keep
 }
 
 // LookAt plans the purges of a room for messages up to a time. now decides what a shortest retention still keeps.
 // receipts is the offset up to which all feeds have delivered: later messages are not purged yet.
-func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time, receipts event.Offset, read History) (Plan, error) {
-	p := Plan{Until: until}
-	keeps := s.KeepsAt(room.ID, now)
+func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time, receipts event.Offset,
+	read History, keptVersions KeptVersions,
+) (Plan, error) {
+	held := s.Keeps(room.ID)
+	versions, err := keptVersions(ctx, s, room.ID, held)
+	if err != nil {
+		return Plan{}, fmt.Errorf("cannot find the edited messages of room %s: %w", room.ID, err)
+	}
+	p := Plan{Until: until, Keeps: slices.Concat(held, versions, s.Shortest(room.ID).Keeps(now))}
+	err = p.addExpired(ctx, s, room, receipts, read)
+	if err != nil || !s.Uses(event.Format08) { // until then, each hold keeps all messages
+		return p, err
+	}
+	sum := holds.Sum(held)
+	for _, c := range p.Commands {
+		isOutside := func(k event.Keep) bool { return k.Last < c.First.Offset || k.First > c.Last.Offset }
+		c.Versions, c.KeepsSum = slices.DeleteFunc(slices.Clone(versions), isOutside), sum
+	}
+	return p, nil
+}
+
+// IsOutdated reports whether a purge was refused because legal holds have changed since its plan. It then waits a
+// moment, in which this node can learn of the change.
+func IsOutdated(ctx context.Context, err error) bool {
+	refusal, ok := errors.AsType[*chat.Refusal](err)
+	return ok && refusal.Cause == chatcmd.CauseOutdatedHolds && wait.Moment(ctx) == nil
+}
+
+// addExpired reads the history of a room, and adds its expired messages to the counts and commands.
+func (p *Plan) addExpired(ctx context.Context, s *chat.State, room chat.Room, receipts event.Offset, read History,
+) error {
 	trail := s.Holds().Trail(room.ID)
 	var open *chat.PurgeMessages // the range in progress
 	ranged := 0
 	for first, last := range room.IDPages(1, room.LastMessage, pageIDs) {
 		page, err := read(ctx, room.ID, first, last)
 		if err != nil {
-			return p, fmt.Errorf("cannot find the expired messages of room %s: %w", room.ID, err)
+			return fmt.Errorf("cannot find the expired messages of room %s: %w", room.ID, err)
 		}
 		for i := range page {
 			m := &page[i]
 			if ranged++; ranged > maxRange {
 				open = nil
 			}
-			if m.At > until {
+			if m.At > p.Until {
 				if m.ID > trail.Imported && m.Redated == 0 {
 					p.unseen(&trail, s, receipts)
-					return p, nil
+					return nil
 				}
 				continue
 			}
 			switch {
-			case keptBy(keeps, m):
+			case keptBy(p.Keeps, m):
 				p.Held++
 			case m.Offset > receipts:
 				p.Waiting++
@@ -92,7 +129,7 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 				p.countLinks(m)
 				ref := event.MessageRef{MessageID: m.ID, Offset: m.Offset}
 				if open == nil {
-					open, ranged = &chat.PurgeMessages{Room: room.ID, First: ref, Until: until}, 1
+					open, ranged = &chat.PurgeMessages{Room: room.ID, First: ref, Until: p.Until}, 1
 					p.Commands = append(p.Commands, open)
 				}
 				open.Last = ref
@@ -100,7 +137,7 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 		}
 	}
 	p.unseen(&trail, s, receipts)
-	return p, nil
+	return nil
 }
 
 // Unlogged visits the messages of a room that are not in the history, because it was off or they are hidden.
@@ -110,16 +147,15 @@ type Unlogged func(
 
 // CountUnlogged adds the messages that are not in the history to the counts. The commands cover them already.
 func (p *Plan) CountUnlogged(
-	ctx context.Context, s *chat.State, room event.RoomID, now event.Time, receipts event.Offset, each Unlogged,
+	ctx context.Context, s *chat.State, room event.RoomID, receipts event.Offset, each Unlogged,
 ) error {
 	if trail := s.Holds().Trail(room); trail.First.MessageID == 0 || trail.FirstAt > p.Until {
 		return nil
 	}
-	keeps := s.KeepsAt(room, now)
 	return each(ctx, s, room, func(offset event.Offset, by event.Principal, at event.Time) {
 		switch {
 		case at > p.Until:
-		case !p.Unseen || keptBy(keeps, &history.Message{Offset: offset, By: by, At: at}):
+		case !p.Unseen || keptBy(p.Keeps, &history.Message{Offset: offset, By: by, At: at}):
 			p.Held++
 		case offset > receipts:
 			p.Waiting++

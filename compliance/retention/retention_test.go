@@ -135,6 +135,11 @@ func (w *world) deliver(feed string) {
 	w.must(&chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: feed, Epoch: f.Epoch, First: f.CutFirst, Last: f.CutLast}})
 }
 
+// noVersions is for rooms without edits.
+func noVersions(context.Context, *chat.State, event.RoomID, []event.Keep) ([]event.Keep, error) {
+	return nil, nil
+}
+
 // purge makes one pass over all rooms, like the leader.
 func (w *world) purge() (due, held, waiting int) {
 	w.t.Helper()
@@ -144,7 +149,7 @@ func (w *world) purge() (due, held, waiting int) {
 			continue
 		}
 		p, err := retention.LookAt(w.t.Context(), w.State(), room, w.State().At(), retention.Over(w.now(), days),
-			w.slowest(), w.read)
+			w.slowest(), w.read, noVersions)
 		if err != nil {
 			w.t.Fatal(err)
 		}
@@ -438,7 +443,8 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 		}
 		return w.read(ctx, room, first, last)
 	}
-	job := retention.Job(retention.Config{Pool: w, History: read, Slowest: w.slowest, Now: w.now,
+	job := retention.Job(retention.Config{KeptVersions: noVersions,
+		Pool: w, History: read, Slowest: w.slowest, Now: w.now,
 		Every: time.Millisecond,
 		ResolveHolds: func(context.Context, event.Time) error {
 			passes++
@@ -486,7 +492,8 @@ func purgeWithReportAfterQuery(t *testing.T, number int) {
 	}
 	second, reviewed := w.state.Offset(), event.Offset(math.MaxInt64)
 	queries := 0
-	job := retention.Job(retention.Config{Pool: w, History: w.read, Slowest: w.slowest, Now: w.now,
+	job := retention.Job(retention.Config{KeptVersions: noVersions,
+		Pool: w, History: w.read, Slowest: w.slowest, Now: w.now,
 		Reviewed: func(context.Context, event.RoomID) (event.Offset, error) {
 			answer := reviewed
 			queries++
@@ -509,4 +516,39 @@ func purgeWithReportAfterQuery(t *testing.T, number int) {
 	expectAfterPass(1)
 	reviewed = math.MaxInt64
 	expectAfterPass(0)
+}
+
+// A hold that is set after a purge was planned keeps the other versions too.
+func TestHoldDuringAPassKeepsAllVersions(t *testing.T) {
+	w := newWorld(t)
+	w.must(&chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
+	info := event.CategoryInfo{Name: "g", Allowed: []event.Principal{"*"}, ChatHistory: true, RetentionDays: 1}
+	category := w.must(&chat.CreateCategory{Info: info}).Result.Category
+	roomInfo := event.RoomInfo{Name: "r", Category: category, Privacy: event.PrivacyOpen}
+	room := w.must(&chat.CreateRoom{Info: roomInfo}).Result.Room
+	var rows []chat.ImportedMessage
+	for i, text := range []string{"first", "edited", "other"} {
+		rows = append(rows, chat.ImportedMessage{ID: uint64(i + 1), Author: "sip:ann@contoso.test",
+			PostedAt: event.Time(i + 1), Text: text})
+	}
+	w.must(&chat.ImportMessages{Room: room, Source: "old.test", Messages: rows})
+	stored, err := w.read(t.Context(), room, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keptVersions := func(_ context.Context, _ *chat.State, _ event.RoomID, keeps []event.Keep) ([]event.Keep, error) {
+		if len(keeps) == 0 {
+			w.must(&chat.SetHold{Hold: "case", Info: event.HoldInfo{From: 2, To: 2}})
+			return nil, nil
+		}
+		return []event.Keep{{Hold: "case", First: stored[0].Offset, Last: stored[0].Offset}}, nil
+	}
+	job := retention.Job(retention.Config{Pool: w, History: w.read, KeptVersions: keptVersions, Slowest: w.slowest,
+		Now: w.now})
+	if err := job.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := w.read(t.Context(), room, 1, 3); err != nil || len(left) != 2 || left[0].Text != "first" {
+		t.Errorf("the room has %+v, want both versions: %v", left, err)
+	}
 }

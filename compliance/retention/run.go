@@ -31,6 +31,8 @@ type Pool interface {
 type Config struct {
 	Pool    Pool
 	History History
+	// KeptVersions finds the other versions of held messages.
+	KeptVersions KeptVersions
 	// Slowest returns the offset up to which all feeds have receipts.
 	Slowest func() event.Offset
 	Now     func() event.Time
@@ -147,6 +149,9 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 	if errors.Is(err, errNewReview) {
 		return r.purgeIfChanged(ctx, s, room, until)
 	}
+	if IsOutdated(ctx, err) {
+		return r.purgeIfChanged(ctx, r.Pool.State(), room, until)
+	}
 	found := looked{expiry: present, limit: limit, held: p.Held, waiting: p.Waiting}
 	if err == nil && p.Waiting > 0 && limit < receipts {
 		p, err = r.plan(ctx, s, room, until, receipts)
@@ -159,9 +164,9 @@ func (r *runner) plan(
 	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
 ) (Plan, error) {
 	now := r.Now()
-	p, err := LookAt(ctx, s, room, now, until, limit, r.History)
+	p, err := LookAt(ctx, s, room, now, until, limit, r.History, r.KeptVersions)
 	if err == nil && r.Unlogged != nil {
-		err = p.CountUnlogged(ctx, s, room.ID, now, limit, r.Unlogged)
+		err = p.CountUnlogged(ctx, s, room.ID, limit, r.Unlogged)
 	}
 	return p, err
 }

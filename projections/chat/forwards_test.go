@@ -72,6 +72,10 @@ func TestLeaderErasesNothingUnderAHoldBeforeForwardsAreRecorded(t *testing.T) {
 	if o.s.Holds().Epoch() == epoch {
 		t.Error("the jobs that have waited do not learn that the hold keeps less")
 	}
+	if _, err := decide(purge); err == nil || AsRefusal(err).Cause != chatcmd.CauseOutdatedHolds {
+		t.Errorf("a purge that was planned without the hold gives %v", err)
+	}
+	purge.KeepsSum = holds.Sum(o.s.Keeps(o.desk))
 	for _, c := range append(erasing, purge) {
 		if d, err := decide(c); err != nil || len(d.Events) == 0 {
 			t.Errorf("after the upgrade, %T gives %v, %v", c, d.Events, err)

@@ -214,6 +214,7 @@ func TestHoldsKeep(t *testing.T) {
 				until := min(w.now-holds.Day, some())
 				a, b := w.rng.IntN(len(list)), w.rng.IntN(len(list))
 				c := &PurgeMessages{Room: room, First: list[min(a, b)].ref, Last: list[max(a, b)].ref, Until: until}
+				c.KeepsSum = holds.Sum(w.s.Keeps(room))
 				envelopes, _, err := w.do(admin, c)
 				if err != nil && until > 0 {
 					t.Fatalf("seed %d: purge: %v", seed, err)
@@ -243,7 +244,8 @@ func TestHoldsKeep(t *testing.T) {
 		w.now += 2 * holds.Day
 		for _, room := range w.rooms {
 			if list := w.in(room); len(list) > 0 {
-				envelopes, _, err := w.do(admin, &PurgeMessages{Room: room, First: list[0].ref, Last: list[len(list)-1].ref, Until: w.now - holds.Day})
+				envelopes, _, err := w.do(admin, &PurgeMessages{Room: room, First: list[0].ref,
+					Last: list[len(list)-1].ref, Until: w.now - holds.Day, KeepsSum: holds.Sum(w.s.Keeps(room))})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -265,6 +267,7 @@ func TestHoldsKeep(t *testing.T) {
 
 // cleared reports whether all messages of a trail are gone; a further purge then removes the trail.
 func (w *heldWorld) cleared(room event.RoomID, trail holds.Trail) bool {
-	_, _, err := w.do(admin, &PurgeMessages{Room: room, First: trail.First, Last: trail.Last, Until: w.now - holds.Day})
+	_, _, err := w.do(admin, &PurgeMessages{Room: room, First: trail.First, Last: trail.Last,
+		Until: w.now - holds.Day, KeepsSum: holds.Sum(w.s.Keeps(room))})
 	return err == nil && w.s.Holds().Trail(room).First.MessageID == 0
 }

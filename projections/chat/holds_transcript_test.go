@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/holds"
 )
 
 // facts reads "facts=alice@1010,bob@1011": author and time of each message.
@@ -60,7 +61,9 @@ func (x *transcript) holdCommand(w *words) Command {
 		return &EraseTexts{Room: event.RoomID(x.id(w.arg(1))), Events: []event.Offset{event.Offset(w.num("events", 0))}}
 	case "purge":
 		refs := w.refs(w.str("messages", ""))
-		return &PurgeMessages{Room: event.RoomID(x.id(w.arg(1))), First: refs[0], Last: refs[len(refs)-1], Until: w.when("until")}
+		room := event.RoomID(x.id(w.arg(1)))
+		return &PurgeMessages{Room: room, First: refs[0], Last: refs[len(refs)-1], Until: w.when("until"),
+			KeepsSum: holds.Sum(x.s.Keeps(room))}
 	}
 	return nil
 }

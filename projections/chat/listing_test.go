@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/log/event"
+	"parley/projections/chat/holds"
 )
 
 // say posts n messages as a user.
@@ -94,7 +95,8 @@ func TestHeldExpiredMessageIsNotUnread(t *testing.T) {
 	category, _ := s.s.Category(categoryID)
 	category.Info.RetentionDays = 1
 	s.must(admin, &ChangeCategory{ID: categoryID, Info: category.Info})
-	s.must(admin, &PurgeMessages{Room: hall, First: first, Last: last, Until: past})
+	s.must(admin, &PurgeMessages{Room: hall, First: first, Last: last, Until: past,
+		KeepsSum: holds.Sum(s.s.Keeps(hall))})
 	if unread := s.unread("bob", hall); unread != 1 {
 		t.Errorf("%d messages are unread, want only the one that has not expired", unread)
 	}

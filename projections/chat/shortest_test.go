@@ -149,6 +149,7 @@ func (w *keptWorld) purge(room event.RoomID) {
 	}
 	began := w.now
 	for _, c := range commands {
+		c.KeepsSum = holds.Sum(w.s.Keeps(room))
 		if _, err := w.give(admin, c); err != nil {
 			w.t.Fatal(err)
 		}

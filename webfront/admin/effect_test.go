@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -67,6 +68,22 @@ func TestApproverSeesTheEffect(t *testing.T) {
 	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(shorter), "{}", second...)
 	_, summary = p.previews(second, "DELETE", "/holds/H?reason=settled&", "")
 	hasAll(t, summary, "1 message released from a legal hold, 1 message erased")
+}
+
+func TestEffectCountsAllVersionsOfAHeldMessage(t *testing.T) {
+	p, second := twoAdmins(t)
+	p.say("bob", "other")
+	p.correct(p.say("alice", "first"), "second")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", fmt.Sprintf(`{"from_offset":%d}`, p.head()))
+	p.pool.Advance(3 * holds.Day)
+
+	room, _ := p.pool.State().Room(p.id)
+	category := "/categories/" + string(room.Info.Category) + "?reason=less&"
+	shorter, summary := p.previews(second, "PATCH", category, `{"retention_days":1}`)
+	hasAll(t, summary, `room "Desk": 1 message erased`)
+	want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(shorter), "{}", second...)
+	_, summary = p.previews(second, "DELETE", "/holds/H?reason=settled&", "")
+	hasAll(t, summary, "2 messages released from a legal hold, 2 messages erased")
 }
 
 func TestLapsedRequest(t *testing.T) {

@@ -38,6 +38,9 @@ type removal struct {
 	whole chat.Command
 	until event.Time
 
+	keptVersions []event.Keep // see traces.Finder.KeptVersions
+	heldVersions chat.Held    // those of them that whole would take
+
 	// Of a removal that is approved: the messages that were asked for, unless it has whole, and the request that has all its commands.
 	only      []event.MessageRef
 	onlyTexts []event.Offset // see matchedTexts
@@ -80,6 +83,15 @@ func (x *removal) resolveHolds(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// findKeptVersions prepares the clearing of a room. Any other removal takes all versions of a message, so the rules
+// refuse it for the version that a hold covers.
+func (x *removal) findKeptVersions(ctx context.Context) (err error) {
+	if _, clears := x.whole.(*chat.ClearRoom); clears {
+		x.keptVersions, err = x.a.Traces.KeptVersions(ctx, x.s, x.room.ID, x.s.Keeps(x.room.ID))
+	}
+	return err
 }
 
 // hits implements traces.Search: it searches again, in the rooms that have a hold or a shortest retention.
@@ -157,6 +169,7 @@ func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 				x.left++
 				continue
 			}
+			x.heldVersions.Look(x.keptVersions, 0, event.MessageRef{MessageID: m.ID, Offset: m.Offset}, m.By, m.At)
 			if err := x.take(ctx, &m); err != nil {
 				return err
 			}
@@ -268,10 +281,14 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if err := x.resolveHolds(ctx); err != nil {
 		return err
 	}
+	if err := x.findKeptVersions(ctx); err != nil {
+		return err
+	}
 	if err := x.choose(ctx, sel); err != nil {
 		return err
 	}
 	reqs, held := x.lists(ctx, x.s, x.from, x.to)
+	held = cmp.Or(held, x.heldVersions.Refusal("clear room", x.room.ID, x.s.HoldNotice()))
 	if held != nil && x.whole == nil {
 		return held
 	}

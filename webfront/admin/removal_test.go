@@ -193,22 +193,64 @@ func TestRemovalTakesOlderVersionsThatWereImportedLater(t *testing.T) {
 			route, body = "/clear", fmt.Sprintf(`{"end_date":%q}`, postedAt+1)
 		}
 		p.takes(len(oaks)+len(elms)-len(stay), route, body)
-		if _, err := p.pool.Log.Erase(t.Context(), p.head()); err != nil {
-			t.Fatal(err)
-		}
-		var stored []string
-		for offset := range p.head() {
-			if m, ok := p.at(offset + 1).Event.(*event.MessageImported); ok && m.Text != "" {
-				stored = append(stored, m.Text)
-			}
-		}
-		if !slices.Equal(stored, stay) {
+		if stored := p.storedImports(); !slices.Equal(stored, stay) {
 			t.Errorf("after %s the audit log has %q, want %q", body, stored, stay)
 		}
 		if strings.Contains(body, "replace") {
 			p.has(append([]string{"no", "no"}, stay...)...)
 		}
 	}
+}
+
+// A hold on one version keeps all, whichever way an administrator erases.
+func TestHoldKeepsAllVersions(t *testing.T) {
+	all := []string{"oak", "oak edited", "elm", "elm edited", "oak older", "elm older", "elm newest"}
+	oaks := []string{"oak", "oak edited", "oak older"}
+	for _, way := range []string{"purge", "clear", "erase"} {
+		for _, covered := range []event.Time{1, 2, 5} {
+			for _, hides := range []bool{false, true} {
+				p := newPlace(t, true)
+				at := p.importNewestFirst() + covered
+				if hides {
+					want[any](p.fixture, 200, "POST", "/rooms/Desk"+rm, `{"id":1,"hide":true}`)
+				}
+				p.pool.Must(t, importOrigin, &chat.SetHold{Hold: "case", Info: event.HoldInfo{From: at, To: at}})
+				stay := oaks
+				switch way {
+				case "purge":
+					room, _ := p.pool.State().Room(p.id)
+					category := "/categories/" + string(room.Info.Category)
+					want[objects.Category](p.fixture, 200, "PATCH", category, `{"retention_days":1}`)
+					p.pool.Advance(72 * time.Hour)
+					if got := want[objects.Purged](p.fixture, 200, "POST", category+"/purge", "{}"); got.Held != 3 {
+						t.Errorf("a purge counts %+v, want 3 held messages", got)
+					}
+				case "clear":
+					const until = `{"end_date":"2200-01-01T00:00:00Z"}`
+					p.refused(409, chat.CodeConflict, "POST", "/rooms/Desk/clear", until)
+					stay = all
+				case "erase":
+					want[map[string]any](p.fixture, 200, "POST", "/users/alice/erase", "{}")
+				}
+				if stored := p.storedImports(); !slices.Equal(stored, stay) {
+					t.Errorf("%s under a hold on message %d (hidden: %t) leaves %q", way, covered, hides, stored)
+				}
+			}
+		}
+	}
+}
+
+// storedImports erases what is due, and returns the imported texts that the audit log still has.
+func (p *place) storedImports() (stored []string) {
+	if _, err := p.pool.Log.Erase(p.t.Context(), p.head()); err != nil {
+		p.t.Fatal(err)
+	}
+	for offset := range p.head() {
+		if m, ok := p.at(offset + 1).Event.(*event.MessageImported); ok && m.Text != "" {
+			stored = append(stored, m.Text)
+		}
+	}
+	return stored
 }
 
 // A filter finds what the search of users finds, but a removal does not drop its punctuation.

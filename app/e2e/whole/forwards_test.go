@@ -189,18 +189,37 @@ func TestRetentionSparesTheOriginalOfAHeldForward(t *testing.T) {
 	s.holdSales()
 	s.pool.Admin().Must(`PATCH /categories/Office {"retention_days":1}`)
 	s.pool.PassDays(2)
-	isStored := func(text string) bool {
-		return slices.ContainsFunc(s.pool.StoredEvents(s.pool.Nodes[0]), func(e event.Envelope) bool {
-			m, _ := event.MessageOf(&e)
-			return m.Text == text
-		})
-	}
 
-	pooltest.Until(t, "the erasure of an expired message", func() bool { return !isStored("heron") })
+	pooltest.Until(t, "the erasure of an expired message", func() bool { return !s.isStored("heron") })
 	s.expect("the held original", s.pool.Admin().Must("GET /rooms/Research/messages"), "falcon")
 	s.expect("the export of its forward", s.export("--room", "Sales"), "falcon")
 	s.pool.MustRun("hold", "release", "Inquiry", "--reason", "closed", "--force")
-	pooltest.Until(t, "the erasure of the released original", func() bool { return !isStored("falcon") })
+	pooltest.Until(t, "the erasure of the released original", func() bool { return !s.isStored("falcon") })
+}
+
+func (s *forwardScene) isStored(text string) bool {
+	return slices.ContainsFunc(s.pool.StoredEvents(s.pool.Nodes[0]), func(e event.Envelope) bool {
+		m, _ := event.MessageOf(&e)
+		return m.Text == text
+	})
+}
+
+func TestRetentionSparesAllVersionsOfAHeldMessage(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	admin := s.pool.Admin()
+	first := s.post("ann", s.research, "falcon")
+	s.post("ann", s.research, "heron")
+	stored := s.pool.StoredEvents(s.pool.Nodes[0])
+	admin.Must(`PUT /holds/Inquiry {"from_offset":%d}`, stored[len(stored)-1].Offset+1)
+	s.browsers["ann"].Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"osprey"}`, s.research, first)
+	admin.Must(`PATCH /categories/Office {"retention_days":1}`)
+	s.pool.PassDays(2)
+
+	pooltest.Until(t, "the erasure of an expired message", func() bool { return !s.isStored("heron") })
+	s.expect("the held message", s.pool.Admin().Must("GET /rooms/Research/messages"), "falcon", "osprey")
+	s.pool.MustRun("hold", "release", "Inquiry", "--reason", "closed", "--force")
+	pooltest.Until(t, "the erasure of the released version", func() bool { return !s.isStored("falcon") })
 }
 
 // A search can miss a forward because of its original's file, so the lists of unsearched files name that file.

@@ -110,7 +110,24 @@ func setOrReleaseHold(w *world) {
 		if kind == "recipient" {
 			w.holds[name] = append(w.holds[name], w.storedAndShownTo(p)...)
 		}
+		w.holds[name] = w.withStoredVersions(w.holds[name])
 	}
+}
+
+// withStoredVersions adds the other versions of some messages, which a hold keeps too.
+func (w *world) withStoredVersions(covered []*word) []*word {
+	stored, all := w.storedMessages(), slices.Clone(covered)
+	for _, text := range covered {
+		if text.message == nil {
+			continue
+		}
+		for _, version := range text.message.versions {
+			if stored[version] && !slices.Contains(all, version) {
+				all = append(all, version)
+			}
+		}
+	}
+	return all
 }
 
 // groupHoldPrefix begins the names of the holds on groups.
@@ -128,7 +145,7 @@ func holdFormerMember(w *world) {
 	}
 	if w.sendWithPreview(`PUT /holds/%s {"user_uri":["group:%s"]}`, name, name).OK() {
 		w.pool.AwaitErasure() // of what was removed before
-		w.holds[name] = w.storedAndShownTo(p)
+		w.holds[name] = w.withStoredVersions(w.storedAndShownTo(p))
 	}
 }
 

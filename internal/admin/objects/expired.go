@@ -20,7 +20,7 @@ func (e *Env) PlanRetention(ctx context.Context, s *chat.State, room chat.Room, 
 ) (retention.Plan, error) {
 	until := retention.Over(now, days)
 	if e.Traces == nil {
-		return retention.LookAt(ctx, s, room, now, until, receipts, e.History)
+		return retention.LookAt(ctx, s, room, now, until, receipts, e.History, e.Traces.KeptVersions)
 	}
 	skipped, err := e.skippedForReviews(ctx, s, room, now, receipts)
 	if err != nil {
@@ -69,7 +69,7 @@ func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, n
 	if err != nil || plan.Due > 0 {
 		return event.MessagesPurged{}, err
 	}
-	return event.MessagesPurged{Until: plan.Until, Keeps: s.KeepsAt(room.ID, now)}, nil
+	return event.MessagesPurged{Until: plan.Until, Keeps: plan.Keeps}, nil
 }
 
 // planWithout plans the purge of a room as if some of its messages were gone.
@@ -93,11 +93,11 @@ func (e *Env) planWithout(ctx context.Context, s *chat.State, room chat.Room, no
 			}
 		})
 	}
-	plan, err := retention.LookAt(ctx, s, room, now, until, receipts, logged)
+	plan, err := retention.LookAt(ctx, s, room, now, until, receipts, logged, e.Traces.KeptVersions)
 	if err != nil {
 		return plan, err
 	}
-	err = plan.CountUnlogged(ctx, s, room.ID, now, receipts, unlogged)
+	err = plan.CountUnlogged(ctx, s, room.ID, receipts, unlogged)
 	if lacksUnlogged && plan.Due+plan.Waiting == 0 {
 		plan.Unseen, plan.Commands = false, nil
 	}
@@ -115,6 +115,6 @@ func (e *Env) sparingReviews(ctx context.Context, s *chat.State, room chat.Room,
 	if err != nil || limit == receipts {
 		return plan.Commands, err
 	}
-	narrower, err := retention.LookAt(ctx, s, room, now, plan.Until, limit, e.History)
+	narrower, err := retention.LookAt(ctx, s, room, now, plan.Until, limit, e.History, e.Traces.KeptVersions)
 	return narrower.Commands, err
 }

@@ -81,3 +81,6 @@ type ReviewedItem struct {
 // CauseOutdatedReviews is the cause of the refusal of a purge or a removal whose AsOf precedes a report.
 // No API shows it.
 const CauseOutdatedReviews = "outdated_reviews"
+
+// CauseOutdatedHolds is the cause of the refusal of a purge that was planned under other legal holds. No API shows it.
+const CauseOutdatedHolds = "outdated_holds"

@@ -20,7 +20,7 @@ const (
 //
 // Each version of an original has its own entry. If those are too many, the closest ones are joined, and the entry
 // also keeps the messages between them.
-func (t *Table) Keeps(room event.RoomID, direct func(event.RoomID) []event.Keep) (keeps []event.Keep) {
+func (t *Table) Keeps(room event.RoomID, direct func(event.RoomID) []event.Keep) []event.Keep {
 	versions := t.versionsIn(room)
 	if len(versions) == 0 {
 		return nil
@@ -35,6 +35,12 @@ func (t *Table) Keeps(room event.RoomID, direct func(event.RoomID) []event.Keep)
 			}
 		}
 	}
+	return KeepsOfOffsets(kept)
+}
+
+// KeepsOfOffsets returns entries for the events that each hold keeps, sorted by hold. If the events are too many, the
+// closest ones are joined.
+func KeepsOfOffsets(kept map[string][]event.Offset) (keeps []event.Keep) {
 	for _, hold := range slices.Sorted(maps.Keys(kept)) {
 		for _, r := range ranges(kept[hold], max(maxKeeps/len(kept), minKeeps)) {
 			keeps = append(keeps, event.Keep{Hold: hold, First: r.First, Last: r.Last})

@@ -7,11 +7,13 @@
 package holds
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"iter"
 	"slices"
 
 	"parley/log/event"
+	"parley/log/wire"
 	"parley/projections/internal/table"
 )
 
@@ -209,6 +211,19 @@ func Names(keeps []event.Keep) (out []string) {
 		}
 	}
 	return out
+}
+
+// Sum returns a hash of a list of keeps, nil if the list is empty.
+func Sum(keeps []event.Keep) []byte {
+	if len(keeps) == 0 {
+		return nil
+	}
+	sum := sha256.New()
+	for i := range keeps {
+		one := sha256.Sum256(wire.Marshal(&keeps[i]))
+		sum.Write(one[:])
+	}
+	return sum.Sum(nil)
 }
 
 // Fold applies an event of holds; known is false for other events. An error means that the event cannot have happened.

@@ -194,9 +194,17 @@ func (x *effectCounter) ruleChanges(ctx context.Context, events []event.Draft) (
 	for room := range x.before.Rooms() {
 		c := &roomChange{room: room, orders: orders,
 			was: rulesOf(before, room.ID, x.now), is: rulesOf(after, room.ID, x.now)}
-		if c.expiresSooner() || len(c.changedHolds()) > 0 {
-			changes = append(changes, c)
+		if !c.expiresSooner() && len(c.changedHolds()) == 0 {
+			continue
 		}
+		for _, rules := range []*roomRules{&c.was, &c.is} {
+			versions, err := x.api.Traces.KeptVersions(ctx, x.before, room.ID, rules.keeps)
+			if err != nil {
+				return nil, err
+			}
+			rules.keeps = append(rules.keeps, versions...)
+		}
+		changes = append(changes, c)
 	}
 	return changes, nil
 }

@@ -15,6 +15,7 @@ import (
 	"parley/internal/base/jobs"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/suite"
+	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -281,7 +282,8 @@ func simulate(t *testing.T, seed uint64) (purged int) {
 	defer stop()
 	runner := jobs.Runner{Leads: s.IsLeader, MayDelete: s.guard.Check}
 	go runner.Run(ctx, retention.Job(retention.Config{Pool: s, History: s.history, Now: s.clock, Every: time.Second,
-		Guard: s.guard.Check, Slowest: func() event.Offset { return s.State().Offset() }}))
+		KeptVersions: (*traces.Finder)(nil).KeptVersions, // nobody edits
+		Guard:        s.guard.Check, Slowest: func() event.Offset { return s.State().Offset() }}))
 	awaitPass := func() {
 		time.Sleep(time.Second)
 		synctest.Wait()

@@ -81,6 +81,13 @@ func originalOf(m *history.Message) uint64 { return cmp.Or(m.Replaces.Original()
 // versionsIn returns the messages of a room whose first version the order covers, by the id of that version.
 func (p *planner) versionsIn(ctx context.Context, room *chat.Room) (map[uint64]*versions, error) {
 	all := map[uint64]*versions{}
+	if p.in(room.ID).messages.IsEmpty() {
+		return all, nil
+	}
+	keptVersions, err := p.f.KeptVersions(ctx, p.s, room.ID, p.s.Keeps(room.ID))
+	if err != nil {
+		return nil, err
+	}
 	return all, p.eachMessage(ctx, room, func(m *history.Message) error {
 		texts := p.in(room.ID)
 		if !texts.covered.Contains(originalOf(m)) {
@@ -90,7 +97,7 @@ func (p *planner) versionsIn(ctx context.Context, room *chat.Room) (map[uint64]*
 		written := trace{offset: m.Offset, by: m.By, at: m.At}
 		v := cmp.Or(all[originalOf(m)], &versions{first: written})
 		keep, err := p.holds.cover(room.ID, &written)
-		v.keep = cmp.Or(v.keep, keep)
+		v.keep = cmp.Or(v.keep, keep, covering(keptVersions, &written))
 		all[originalOf(m)] = v
 		return err
 	})
@@ -109,7 +116,8 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 	if waits, err := p.waitsForReview(ctx, id); waits || err != nil {
 		return nil, err
 	}
-	var part *chat.RemoveMessages
+	var newest *chat.RemoveMessages
+	partOf := map[uint64]*chat.RemoveMessages{} // a new hold on one version must refuse the removal of the others too
 	before, counted := p.Erased[textkinds.Messages], map[event.FileID]bool{}
 	err = p.eachMessage(ctx, &room, func(m *history.Message) error {
 		v := all[originalOf(m)]
@@ -132,9 +140,14 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 		if !p.count(textkinds.Messages, v.first, v.keep) || !p.executes() {
 			return nil
 		}
-		if part == nil || len(part.Messages) == partSize {
-			part = &chat.RemoveMessages{Room: id}
-			out = append(out, part)
+		first := cmp.Or(m.VersionOf, originalOf(m))
+		part := partOf[first]
+		if part == nil || len(part.Messages) == chat.MaxRemoved {
+			if newest == nil || len(newest.Messages) >= partSize {
+				newest = &chat.RemoveMessages{Room: id}
+				out = append(out, newest)
+			}
+			part, partOf[first] = newest, newest
 		}
 		part.Messages = append(part.Messages, event.MessageRef{MessageID: m.ID, Offset: m.Offset})
 		part.Facts = append(part.Facts, chat.Fact{By: m.By, At: m.At})

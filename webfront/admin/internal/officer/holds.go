@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/compliance/retention"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
@@ -301,6 +302,12 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 		switch {
 		case isNeeded: // the answer stays that of the first plan, so that it reveals no report
 			_, cmds, err = a.planPurge(r, c)
+		case retention.IsOutdated(r.Context(), err):
+			var later objects.Purged
+			later, cmds, err = a.planPurge(r, c)
+			if done == 0 {
+				out = later
+			}
 		case err == nil:
 			out.Offset = max(out.Offset, res.Offset)
 			done, cmds = done+1, cmds[1:]

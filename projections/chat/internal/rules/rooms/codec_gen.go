@@ -158,6 +158,8 @@ func (m *PurgeMessages) Code(c *wire.Coder) {
 	c.Sub(3, m.Last.Code)
 	wire.Int(c, 4, &m.Until)
 	wire.Uint(c, 5, &m.AsOf)
+	wire.Subs(c, 6, &m.Versions, (*event.Keep).Code)
+	c.Bytes(7, &m.KeepsSum)
 }
 
 // Code reads or writes the fields in the wire format.

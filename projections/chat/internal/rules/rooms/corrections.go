@@ -39,8 +39,7 @@ type Version struct {
 // node reads them in its history. What the node has read counts only if no message of the room was replaced or removed
 // since.
 //
-// If the newest version expires while a legal hold keeps an earlier version, users do not see the earlier version
-// again. If the web client must fetch the newest version separately, the audit log records another read.
+// If the web client must fetch the newest version separately, the audit log records another read.
 //
 // Rule R16: Users can [edit and delete](#corrections) their own messages in rooms where they may post, for 24 hours
 // after the first version. They cannot change imported, deleted or removed messages, or messages whose text an
@@ -49,7 +48,7 @@ type Version struct {
 //
 // Rule "Edits and deletions": When a user edits a message, parley stores a *correction*: a new message that refers to
 // the edited one. When a user deletes a message, parley stores a *withdrawal*: a correction without text. Users see
-// only the newest version. The audit log, archives, legal holds and retention treat each version as a message.
+// only the newest version. The audit log, archives and retention treat each version as a message.
 //
 // Rule "Forbidding corrections": `parley category set NAME --corrections=false` forbids corrections and withdrawals in
 // all rooms of the category, even for messages that were posted earlier.

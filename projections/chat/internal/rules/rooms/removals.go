@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -51,6 +52,10 @@ type PurgeMessages struct {
 	// AsOf is the last event that the caller's check of the reviews has seen. After a later report the command is
 	// refused. 0: reports do not matter.
 	AsOf event.Offset `wire:"5"`
+	// Versions has the messages that legal holds keep because they cover another version. The state lacks them.
+	// KeepsSum is the holds.Sum of the Keeps for which the caller has looked them up.
+	Versions []event.Keep `wire:"6"`
+	KeepsSum []byte       `wire:"7"`
 }
 
 // EraseTexts erases the bodies of events that go with removed messages or rooms (event.TextsErased). The caller has checked
@@ -236,12 +241,20 @@ func (d Decider) PurgeMessages(c *PurgeMessages) (rules.Decision, error) {
 			"the messages go up to event %d, but an archive feed has delivered only up to event %d", c.Last.Offset,
 			receipts)
 	}
-	keeps := upTo(c.Until, d.State.KeepsAt(c.Room, d.Env.At))
+	held := d.State.Keeps(c.Room)
+	keeps := slices.Concat(held, c.Versions)
+	slices.SortStableFunc(keeps, func(a, b event.Keep) int { return cmp.Compare(a.Hold, b.Hold) })
+	keeps = upTo(c.Until, append(keeps, d.State.Shortest(c.Room).Keeps(d.Env.At)...))
 	for i := range keeps {
 		k := &keeps[i]
 		if len(k.Authors) == 0 && k.From <= 0 && (k.To == 0 || k.To >= c.Until) && k.First <= c.First.Offset && (k.Last == 0 || k.Last >= c.Last.Offset) {
 			return rules.Decision{Result: rules.Result{Room: c.Room}}, nil
 		}
+	}
+	if !bytes.Equal(c.KeepsSum, holds.Sum(held)) {
+		const text = "cannot purge room %s: legal holds were changed meanwhile; try again"
+		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeConflict, text, c.Room).
+			Because(chatcmd.CauseOutdatedHolds, "")
 	}
 	if err := d.checkReviewsAsOf(c.AsOf); err != nil {
 		return rules.Decision{}, err
