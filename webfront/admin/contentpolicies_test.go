@@ -284,10 +284,14 @@ func TestErasingBlockedTextsNeedsApproval(t *testing.T) {
 			p.say("alice", "hello")
 		}
 		asked := p.blockedPost("alice", "secret")
+		info := must(p.pool.State().Room(p.id)).Info
+		info.Topic = "lunch"
+		p.pool.Must(t, chat.Origin{By: userOrigin("alice").By, Trusted: true}, &chat.ChangeRoom{ID: p.id, Info: info})
+		noMatch := p.head()
 		request := p.asks("POST", "/rooms/Desk"+c.route+"?reason=asked", c.body)
 		p.erased()
 		p.blockedPost("alice", "a later secret")
 		want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
-		p.erased(asked, request.Approval)
+		p.erased(asked, noMatch, request.Approval)
 	}
 }

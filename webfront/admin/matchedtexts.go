@@ -23,7 +23,8 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 	filter := sel.Filter(x.s)
 	commands, erased, kept, err := x.a.Traces.MatchedTexts(ctx, x.s, x.room.ID, func(m traces.MatchedText) bool {
 		if x.approval != nil {
-			return slices.Contains(x.onlyTexts, m.Offset)
+			_, wasAsked := slices.BinarySearch(x.onlyTexts, m.Offset)
+			return wasAsked
 		}
 		return filter.Means(m.By, m.At, m.Text) && (sel.Query.Text == "" || filter.HasSigns(m.Text))
 	})
@@ -48,12 +49,13 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 	return reqs, nil
 }
 
-// textsErasedBy returns the events whose texts a request for approval has asked to erase.
+// textsErasedBy returns, ascending, the events whose texts a request for approval has asked to erase.
 func textsErasedBy(plan chat.Plan) (events []event.Offset) {
 	for _, c := range plan.Commands {
 		if erase, ok := c.(*chat.EraseTexts); ok {
 			events = append(events, erase.Events...)
 		}
 	}
+	slices.Sort(events)
 	return events
 }

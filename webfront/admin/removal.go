@@ -43,7 +43,7 @@ type removal struct {
 
 	// Of a removal that is approved: the messages that were asked for, unless it has whole, and the request that has all its commands.
 	only      []event.MessageRef
-	onlyTexts []event.Offset // see matchedTexts
+	onlyTexts []event.Offset // ascending; see matchedTexts
 	approval  func([]chat.Request) chat.Request
 
 	firsts   map[uint64]bool // ids of the first versions of the messages that need a list, or may get a version that does

@@ -18,7 +18,7 @@ func (a *API) look(ctx context.Context, s *chat.State, c chat.Command) error {
 }
 
 func (a *API) checkUploadsNotHeld(ctx context.Context, s *chat.State, room event.RoomID) error {
-	keeps := s.LastingKeeps(room) // an upload is no original
+	keeps := s.LastingKeeps(room) // enough here, because no forward can keep an unposted upload
 	if len(keeps) == 0 {
 		return nil
 	}
