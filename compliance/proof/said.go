@@ -574,7 +574,7 @@ func (s *Said) ofCase(p *Proof, e *event.Head, received bool, further *versions.
 			s.Others++
 		}
 	}
-	lacksReplaced := m.Replaces.Any() && m.Replaces.At < c.Since && !further.HasVersion(m.Replaces.Offset)
+	lacksReplaced := m.Replaces.Any() && m.Replaces.At < c.Since && !further.HasVersion(e.Room, m.Replaces.MessageID)
 	if ok && (m.Importer == "" || c.ByPosting) && lacksReplaced {
 		s.Earlier++
 	}

@@ -377,6 +377,19 @@ func TestRequestNamesItsAction(t *testing.T) {
 	}
 }
 
+// A removal has several commands if it selects many reactions, even without a message.
+func TestApprovalOfSeveralErasuresOfTexts(t *testing.T) {
+	o := newOffice(t)
+	erase := func(offset event.Offset) Command { return &EraseTexts{Room: o.desk, Events: []event.Offset{offset}} }
+	approved := o.must(o.ben, o.ask(o.ann, erase(1), erase(2)))
+	erasures := slices.DeleteFunc(approved.Events, func(e event.Draft) bool {
+		return e.Event.Kind() != event.KindTextsErased
+	})
+	if len(erasures) != 2 {
+		t.Errorf("the approval has %d erasures, want 2", len(erasures))
+	}
+}
+
 func TestApprovals(t *testing.T) {
 	removal := func(o *office) Command { return &RemoveRoom{ID: o.desk} }
 	replanned := func(a *Approve, c ...Command) *Approve {

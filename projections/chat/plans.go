@@ -55,6 +55,14 @@ func (p Plan) Removal() event.RoomID {
 	return ""
 }
 
+// erasesOnlyTextsOfARoom reports whether the plan is a removal that has selected no message, but other texts.
+func (p Plan) erasesOnlyTextsOfARoom() bool {
+	return !slices.ContainsFunc(p.Commands, func(c Command) bool {
+		erase, ok := c.(*EraseTexts)
+		return !ok || erase.Room == ""
+	})
+}
+
 // sum returns the hash of what a plan does that was asked for with the event at an offset. A removal is planned again when it is
 // approved, so the hash leaves out what its node has to look up then: what holds keep, the words of searches, and the
 // versions that authors have added to the messages since. It also leaves out the rooms in which the sides of a new
@@ -152,7 +160,7 @@ func (d decider) try(p Plan, o Origin) (all Decision, err error) {
 		all.Result = out.Result
 	}
 	switch {
-	case len(p.Commands) > 1 && p.Removal() == "": // they were decided against the same state
+	case len(p.Commands) > 1 && p.Removal() == "" && !p.erasesOnlyTextsOfARoom(): // they all saw the same state
 		err = Refuse(CodeInternal, "internal error: a request for approval has %d commands", len(p.Commands))
 	case listed > MaxRemoved:
 		err = Refuse(CodeTooLarge, "one request for approval can list %d messages, and this one has %d; ask for one period after the other, or clear the room", MaxRemoved, listed)

@@ -39,7 +39,7 @@ func (a *API) eraseNotesOnBlockedTexts(r *http.Request, approval chat.Request, p
 	}
 	x := removal{a: a, s: a.Pool.State()}
 	quotes := x.a.Traces.QuotesBy(x.s, erase.Room, x.hits)
-	if err := quotes.AddMatched(r.Context(), erase.Events); err != nil {
+	if err := quotes.AddMatched(r.Context(), textsErasedBy(plan)); err != nil {
 		return err
 	}
 	searches, _, err := quotes.Commands(r.Context(), false)

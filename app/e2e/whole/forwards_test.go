@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/log/event"
@@ -220,6 +221,28 @@ func TestRetentionSparesAllVersionsOfAHeldMessage(t *testing.T) {
 	s.expect("the held message", s.pool.Admin().Must("GET /rooms/Research/messages"), "falcon", "osprey")
 	s.pool.MustRun("hold", "release", "Inquiry", "--reason", "closed", "--force")
 	pooltest.Until(t, "the erasure of the released version", func() bool { return !s.isStored("falcon") })
+}
+
+// An imported edit does not know the event of the text that it replaces.
+func TestHoldCoversAllVersionsOfAnImportedMessage(t *testing.T) {
+	t.Parallel()
+	s := newForwardScene(t, "")
+	first := s.post("ann", s.research, "falcon")
+	s.post("ann", s.research, "heron")
+	s.browsers["ann"].Must(`PUT /rooms/%s/posts/%d {"key":"2","text":"osprey"}`, s.research, first)
+	stored := s.pool.StoredEvents(s.pool.Nodes[0])
+	edited := stored[slices.IndexFunc(stored, func(e event.Envelope) bool {
+		m, _ := event.MessageOf(&e)
+		return m.Replaces.Any()
+	})].At
+
+	imported := &forwardScene{t: t, pool: s.pool.Another(t)}
+	imported.pool.MustRun("data", "import", exportData(t, s.pool), "--force")
+	since := edited.UTC().Format(time.RFC3339Nano)
+	imported.pool.MustRun("hold", "set", "Inquiry", "--since", since, "--reason", "letter")
+	s.expect("the export", imported.export("--hold", "Inquiry"), "falcon", "osprey", "-heron")
+	found := imported.pool.MustRun("message", "find", "--hold", "Inquiry", "--filter", "falcon")
+	s.expect("the search", found.Stdout, "falcon")
 }
 
 // A search can miss a forward because of its original's file, so the lists of unsearched files name that file.

@@ -83,11 +83,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		return lacks, err
 	}
 	if q.Hold != nil {
-		limits, err := messages.widenForVersions(ctx, messages.originals.widen(c.Limits()))
-		if err != nil {
-			return lacks, err
-		}
-		q.SetLimits(limits)
+		q.SetLimits(messages.widenForVersions(messages.originals.widen(c.Limits())))
 	}
 	if chosen.Plan != nil {
 		c.LeaveOutMatches()

@@ -287,10 +287,7 @@ func (o originals) widen(limits event.Disclosure) event.Disclosure {
 				if isOfOthers && !slices.Contains(limits.Conversations, original.Room) {
 					limits.Conversations = append(slices.Clip(limits.Conversations), original.Room)
 				}
-				limits.First, limits.Since = min(limits.First, version.Offset), min(limits.Since, version.At)
-				if limits.Until != 0 {
-					limits.Until = max(limits.Until, version.At)
-				}
+				limits = withPeriodOf(version, limits)
 			}
 		}
 	}

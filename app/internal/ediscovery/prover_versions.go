@@ -17,8 +17,8 @@ type furtherVersion struct {
 
 // findFurtherVersions returns those that are not erased, for an export that ends with the event last.
 func (m *caseMessages) findFurtherVersions(ctx context.Context, last event.Offset) ([]furtherVersion, error) {
-	corrections := m.Asked().Index.CorrectionsWithin(m.head, m.People, m.Rooms, m.ByOthers().Rooms())
-	all, err := corrections.FurtherVersions(ctx, m.log, m.selectionTest(last))
+	scope := auditindex.VersionScope{Last: m.head, People: m.People, Rooms: m.Rooms, FurtherRooms: m.ByOthers().Rooms()}
+	all, err := m.Asked().Index.FurtherVersions(ctx, m.log, scope, m.selectionTest(last))
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
@@ -57,28 +57,19 @@ func (m *caseMessages) selectedFor(offset event.Offset) event.Offset {
 	return offset
 }
 
-// widenForVersions makes the record of a hold's export cover the versions from outside its period. It opens each end of
-// the period across which a message of its people and rooms was corrected.
-func (m *caseMessages) widenForVersions(ctx context.Context, limits event.Disclosure) (event.Disclosure, error) {
-	period := m.Limits()
-	if period.First == 0 && period.Since == 0 && period.Until == 0 {
-		return limits, nil
+// widenForVersions makes the record of a hold's export cover the versions from outside its period.
+func (m *caseMessages) widenForVersions(limits event.Disclosure) event.Disclosure {
+	for _, version := range m.further {
+		limits = withPeriodOf(version.Posting, limits)
 	}
-	inRooms := auditindex.All{auditindex.Corrections(), auditindex.Rooms(m.Rooms...)}
-	err := m.Asked().Index.Find(m.Asked().First, m.head, inRooms).Skim(ctx, m.log, func(e *event.Envelope) error {
-		version, _ := event.MessageOf(e)
-		old := version.Replaces
-		isTheirs := period.People.Allows(version.By, version.At) || slices.Contains(period.Conversations, e.Room)
-		if !old.Any() || !period.Covers(e.Room) || !isTheirs {
-			return nil
-		}
-		if old.At < period.Since && version.At >= period.Since || old.Offset < period.First {
-			limits.First, limits.Since = 0, 0
-		}
-		if old.At <= period.Until && version.At > period.Until {
-			limits.Until = 0
-		}
-		return nil
-	})
-	return limits, err
+	return limits
+}
+
+// withPeriodOf returns limits whose period includes a message.
+func withPeriodOf(message event.Posting, limits event.Disclosure) event.Disclosure {
+	limits.First, limits.Since = min(limits.First, message.Offset), min(limits.Since, message.At)
+	if limits.Until != 0 {
+		limits.Until = max(limits.Until, message.At)
+	}
+	return limits
 }

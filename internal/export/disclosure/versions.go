@@ -84,7 +84,7 @@ func (w *writing) findVersions(ctx context.Context, entryOf entryFinder) error {
 		return found
 	}
 	size, rooms := event.Offset(w.Size), slices.Collect(maps.Keys(w.produced.rooms))
-	further, err := w.index.CorrectionsWithin(size, nil, rooms, nil).FurtherVersions(ctx, w.Log, isProduced)
+	further, err := w.index.FurtherVersions(ctx, w.Log, auditindex.VersionScope{Last: size, Rooms: rooms}, isProduced)
 	if err != nil || len(further) == 0 {
 		return err
 	}

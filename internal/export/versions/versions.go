@@ -47,12 +47,18 @@ type Replacement struct {
 type Index struct {
 	*Annex
 	messages   map[event.Offset]*Message
-	hasVersion map[event.Offset]bool
+	hasVersion map[versionID]bool
+}
+
+// versionID names a version as a later one does, even an imported one.
+type versionID struct {
+	room event.RoomID
+	id   uint64
 }
 
 // NewIndex returns the index of an annex whose versions are open, or an error if a version is of another room.
 func NewIndex(annex *Annex) (*Index, error) {
-	x := &Index{Annex: annex, messages: map[event.Offset]*Message{}, hasVersion: map[event.Offset]bool{}}
+	x := &Index{Annex: annex, messages: map[event.Offset]*Message{}, hasVersion: map[versionID]bool{}}
 	for i := range annex.Messages {
 		message := &annex.Messages[i]
 		x.messages[message.Event] = message
@@ -60,7 +66,7 @@ func NewIndex(annex *Annex) (*Index, error) {
 			if version.Head.Room != message.Room {
 				return nil, fmt.Errorf("event %d is not in the room of event %d", version.Event, message.Event)
 			}
-			x.hasVersion[version.Event] = true
+			x.hasVersion[versionID{message.Room, version.Message().ID}] = true
 		}
 	}
 	return x, nil
@@ -74,8 +80,10 @@ func (x *Index) Of(message event.Offset) *Message {
 	return x.messages[message]
 }
 
-// HasVersion reports whether the annex has the version at an offset.
-func (x *Index) HasVersion(offset event.Offset) bool { return x != nil && x.hasVersion[offset] }
+// HasVersion reports whether the annex has the version with an id.
+func (x *Index) HasVersion(room event.RoomID, id uint64) bool {
+	return x != nil && x.hasVersion[versionID{room, id}]
+}
 
 // CSV returns the content of FileCSV: a row for each text. guard keeps a spreadsheet from taking a cell for a formula.
 // Verifiers compare the result, so it must never change.

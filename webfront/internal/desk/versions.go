@@ -28,8 +28,10 @@ func (d *Desk) FurtherVersions(ctx context.Context, q Question, byOthers recipie
 		return own.selects(e.Room, &m) || byOthers.Has(e.Room, e.Offset) && anybody.selects(e.Room, &m)
 	}
 	addresses, _ := own.people.Split()
-	corrections := d.Index.CorrectionsWithin(d.State.Offset(), addresses, q.Rooms, byOthers.Rooms())
-	return corrections.FurtherVersions(ctx, d.Log, isSelected)
+	scope := auditindex.VersionScope{
+		Last: d.State.Offset(), People: addresses, Rooms: q.Rooms, FurtherRooms: byOthers.Rooms(),
+	}
+	return d.Index.FurtherVersions(ctx, d.Log, scope, isSelected)
 }
 
 // addFurtherVersions makes a question cover its FurtherVersions, unless it does so already.

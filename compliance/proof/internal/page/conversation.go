@@ -156,7 +156,7 @@ func (b *Book) tags(r *room, x *entry) (out html) {
 		}
 	}
 	switch old := m.Replaces; {
-	case b.versions.HasVersion(old.Offset):
+	case b.versions.HasVersion(r.id, old.MessageID):
 		tag("", markup("Replaces message %d, which is among its versions", old.MessageID))
 	case old.Withdrawn:
 		tag(" warn", "Withdraws "+b.refer(r, old.MessageID, m.ID))
