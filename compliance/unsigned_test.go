@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
@@ -18,6 +19,7 @@ import (
 	"parley/compliance/csv"
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
+	"parley/internal/export/culling"
 	"parley/internal/export/guestlist"
 	"parley/internal/export/verdict"
 	"parley/log/event"
@@ -69,11 +71,18 @@ func TestUnsigned(t *testing.T) {
 	indiscreet.page = false
 	discreet, discreetKey := indiscreet.exportAll(t, &csv.Kind,
 		compliance.Asked{Withhold: []string{"secret name"}, WithoutMatches: true})
-	culled, culledKey := newFalcon(t).ledger().exportEither(t, &csv.Kind, nil, compliance.Asked{})
+	falcon := newFalcon(t)
+	falcon.plan.Unselected = []culling.Unselected{
+		{Offset: 2, Room: "other", MessageID: 3, By: "sip:ann@x", At: 1, Reason: "advice"},
+	}
+	culled, culledKey := falcon.ledger().exportEither(t, &csv.Kind, nil, compliance.Asked{})
 
 	withGuests, guestsKey := newOfficeWithGuests(t).caseWithGuestList(compliance.Asked{})
 
 	type alter func(unsigned)
+	unselected := func(change func(*culling.Unselected)) alter {
+		return func(u unsigned) { change(&u.Case.Culling.Unselected[0]) }
+	}
 	guest := func(change func(*guestlist.Guest)) alter {
 		return func(u unsigned) {
 			change(&u.Case.Guests[0])
@@ -272,6 +281,22 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.Culling.Withheld[0].Offset++ }, nil},
 		{"case.culling.withheld.reason", "another", culled, culledKey,
 			func(u unsigned) { u.Case.Culling.Withheld[0].Reason = "trade secret" }, nil},
+		{"case.culling.withheld_unselected.offset", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.Offset++ }), nil},
+		{"case.culling.withheld_unselected.room", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.Room = "third" }), nil},
+		{"case.culling.withheld_unselected.room_name", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.RoomName = "Deals" }), nil},
+		{"case.culling.withheld_unselected.message_id", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.MessageID++ }), nil},
+		{"case.culling.withheld_unselected.version_of", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.VersionOf = 1 }), nil},
+		{"case.culling.withheld_unselected.by", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.By = "sip:eve@x" }), nil},
+		{"case.culling.withheld_unselected.at", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.At += event.Time(time.Hour) }), nil},
+		{"case.culling.withheld_unselected.reason", "another", culled, culledKey,
+			unselected(func(m *culling.Unselected) { m.Reason = "trade secret" }), nil},
 		{"case.culling.sealed_kinds", "none", culled, culledKey,
 			func(u unsigned) { u.Case.Culling.SealedKinds = nil }, nil},
 		{"case.culling.searched_files", "claimed", culled, culledKey,

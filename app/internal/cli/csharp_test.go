@@ -95,9 +95,11 @@ func readOperations(t *testing.T) map[string]describedOperation {
 }
 
 func TestGeneratedClientCallsEveryOperation(t *testing.T) {
+	const onlyForNodes = "getNodeFeedsByFeedStock"
 	left := readOperations(t)
 	for _, call := range readCalls(t) {
-		if !slices.Contains(call.manner, "refused") || !strings.HasPrefix(call.operation, "get") { // reads must succeed
+		mustSucceed := strings.HasPrefix(call.operation, "get") && call.operation != onlyForNodes
+		if !mustSucceed || !slices.Contains(call.manner, "refused") {
 			delete(left, call.operation)
 		}
 	}
