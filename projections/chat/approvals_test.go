@@ -383,7 +383,7 @@ func TestApprovalOfSeveralErasuresOfTexts(t *testing.T) {
 	erase := func(offset event.Offset) Command { return &EraseTexts{Room: o.desk, Events: []event.Offset{offset}} }
 	approved := o.must(o.ben, o.ask(o.ann, erase(1), erase(2)))
 	erasures := slices.DeleteFunc(approved.Events, func(e event.Draft) bool {
-		return e.Event.Kind() != event.KindTextsErased
+		return e.Event.Kind() != event.KindTextsErased || e.Room != o.desk
 	})
 	if len(erasures) != 2 {
 		t.Errorf("the approval has %d erasures, want 2", len(erasures))
