@@ -93,7 +93,6 @@ func (a *app) dataExportCmd() *cobra.Command {
 				q.Set(o.Key(), fmt.Sprint(v))
 			}
 		}
-		q.Set("files", fmt.Sprint(files)) // a node of release 0.7 has another default
 		categories := text["category"].texts
 		if d.disable && slices.ContainsFunc(categories, userinput.NamesNothing) {
 			return shell.Usagef("%s: --category is empty, so nothing was exported or disabled; give it a value, "+
@@ -106,6 +105,9 @@ func (a *app) dataExportCmd() *cobra.Command {
 			if err := a.Confirm(&d.changes, "Disable every room of the export afterwards?"); err != nil {
 				return fmt.Errorf("data export: %w", err)
 			}
+		}
+		if err := a.askForFiles(cmd.Context(), q, files); err != nil {
+			return shell.Failed("data export", err)
 		}
 		return shell.Failed("data export", d.run(cmd.Context(), q))
 	}

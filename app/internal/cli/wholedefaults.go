@@ -1,13 +1,14 @@
 package cli
 
-// A node of release 0.7 gives new content policies and feeds no files. So until the upgrade is finished, the commands
-// spell out the defaults of this release.
+// A node of release 0.7 gives new content policies, new feeds and data exports no files. So until the upgrade is
+// finished, the commands spell out the defaults of this release.
 
 import (
 	"context"
 	"errors"
 	"maps"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"parley/app/internal/apiclient"
@@ -37,6 +38,19 @@ func (a *app) isNewForOlderNodes(ctx context.Context, path []string, stored any)
 	default:
 		return false, true, err
 	}
+}
+
+// askForFiles says in the query of a data export whether it is to have files, unless that is every node's default.
+func (a *app) askForFiles(ctx context.Context, query url.Values, withFiles bool) error {
+	if !withFiles {
+		query.Set("files", "false")
+		return nil
+	}
+	isOlder, err := a.mayHaveOlderNodes(ctx)
+	if isOlder {
+		query.Set("files", "true")
+	}
+	return err
 }
 
 // askForWholePolicy adds the defaults to a request that sets a content policy. It leaves all other requests alone.
