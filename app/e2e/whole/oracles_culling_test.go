@@ -52,7 +52,7 @@ func (w *world) exportAndVerify(text *word, options ...string) {
 	}
 	made := w.pool.RunNewest(append(command, "--out", out)...)
 	w.traceOutcome("an administrator", "parley "+strings.Join(command, " "), made.OK(), made)
-	if !made.OK() && !w.storedMessages()[text] {
+	if !made.OK() && (text.erased || !w.storedMessages()[text]) { // a removed text stays stored for some seconds
 		w.result.counts["skipped: culled exports of an erased or lost message"]++
 		return
 	}
