@@ -90,13 +90,14 @@ export async function newLockedFeed() {
       create: true,
       options: { bucket, lock, lock_mode: mode, folder, files: files ? undefined : "false" },
     };
-    const set = (/** @type {boolean} */ whatIf) => send("PUT", at`/feeds/${name}`, body, { what_if: whatIf || null });
-    const notes = coverageNotes(await set(true));
+    const path = at`/feeds/${name}`;
+    const foreseen = await send("PUT", path, body, { what_if: true });
+    const notes = coverageNotes(foreseen);
     const effect =
       mode === "compliance"
         ? `For ${lock}, nobody can delete what this feed delivers: no administrator, and not the owner of the bucket. That includes messages that are erased in the pool later.`
         : `For ${lock}, only somebody with a special right at the S3 server can delete what this feed delivers.`;
-    const form = { fields: [], submit: "Lock", danger: true, run: () => set(false) };
+    const form = { fields: [], submit: "Lock", danger: true, run: () => send("PUT", path, body, {}, foreseen) };
     if (!(await formDialog(`Lock for ${lock}?`, form, el("p", {}, effect), ...notes))) {
       return false;
     }

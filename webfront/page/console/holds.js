@@ -217,7 +217,7 @@ async function showHold(view, h) {
     const now = await covers(h, purpose);
     const foreseen = await send("DELETE", at`/holds/${h.hold}`, undefined, { what_if: true, reason: purpose });
     const run = async (/** @type {Values} */ v) => {
-      await send("DELETE", at`/holds/${h.hold}`, undefined, v);
+      await send("DELETE", at`/holds/${h.hold}`, undefined, v, foreseen);
       done("The hold is released.");
       reload();
     };
@@ -404,7 +404,7 @@ async function showForm({ main, query, signal }, old) {
       throw Object.assign(new Problem({ detail }), { field: "remark" });
     }
     if (await preview(name, next, old, lost, coverageNotes(foreseen))) {
-      await send("PUT", at`/holds/${name}`, body);
+      await send("PUT", at`/holds/${name}`, body, {}, foreseen);
       done(old ? "The hold is changed." : "The hold is set.");
       go(["holds", "hold", name], { filter: query.get("filter") });
     }

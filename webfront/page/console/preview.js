@@ -6,7 +6,7 @@ import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
 import { removalWarning } from "./keptsearches.js";
 import { banner, count, number, plain, table } from "./parts.js";
-import { self, send, warningsOf } from "./request.js";
+import { dialogs, self, send, warningsOf } from "./request.js";
 
 /** @typedef {import("../client/base/dom.js").Child} Child */
 
@@ -22,6 +22,12 @@ export function confirm(title, verb, ...children) {
   const view = dialog(title, children, buttons, { onsubmit: () => view.close("yes"), class: "preview" });
   return new Promise((done) => view.addEventListener("close", () => done(view.returnValue === "yes")));
 }
+
+/** @param {string} effect such as "erase 3 messages" */
+const lossBanner = (effect) => banner("warn", `This lowers compliance coverage. It would ${effect}.`);
+
+dialogs.confirmLoss = (effects) =>
+  confirm("Make this change, and accept the loss?", "Accept the loss", ...effects.map(lossBanner));
 
 /** @param {string[]} names @param {number} [total] */
 const some = (names, total = names.length) =>
@@ -154,7 +160,7 @@ export function consequences({ events = [], losing, opening }) {
  * @returns {Element[]}
  */
 export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks = [], effect }) {
-  const warnings = losses.map((text) => banner("warn", `This lowers compliance coverage. It would ${text}.`));
+  const warnings = losses.map(lossBanner);
   warnings.push(...locks.map((text) => banner("warn", `WORM storage, ${text}.`)));
   return [...warnings, effectView(effect) ?? []].flat();
 }
@@ -193,13 +199,13 @@ export async function change({ method, path, body, query, title, verb, always, n
   }
   if (reason || foreseen.needs_approval) {
     const fields = [{ name: "reason", help: "The audit log keeps it, with your name.", required: true }];
-    const run = (/** @type {object} */ given) => send(method, path, body, { ...query, ...given });
+    const run = (/** @type {object} */ given) => send(method, path, body, { ...query, ...given }, foreseen);
     return (await formDialog(title, { fields, submit: verb, danger: true, run }, ...harm)) ?? false;
   }
   if ((always || harm.length > 0) && !(await confirm(title, verb, ...harm))) {
     return false;
   }
-  return send(method, path, body, query);
+  return send(method, path, body, query, foreseen);
 }
 
 /** @param {object} answer to a removal or its preview @returns what else the removal erases, and what it leaves */

@@ -8,7 +8,7 @@ import { addFactorIfNeeded, manageFactors } from "../client/signin/factors.js";
 /**
  * @typedef {{
  *   status?: number, code?: string, detail?: string, rule?: string, principal?: string,
- *   cause?: string, subject?: string, field?: string, rows?: {line: number, error: string}[],
+ *   cause?: string, subject?: string, field?: string, rows?: {line: number, error: string}[], effects?: string[],
  * }} Refusal
  */
 
@@ -40,6 +40,8 @@ export class Problem extends Error {
     this.subject = subject;
     /** The name of the field that is wrong, if the server or the caller knows it. */
     this.field = p.field ?? "";
+    /** What would be lost, if the code is "needs_force". */
+    this.effects = p.effects ?? [];
   }
 }
 
@@ -204,6 +206,21 @@ export const second = {
   waits: (problem) => Promise.reject(problem),
 };
 
+/** dialogs are those that any change may need (preview.js). */
+export const dialogs = {
+  /** @type {(effects: string[]) => Promise<boolean>} */
+  confirmLoss: async () => false,
+};
+
+/**
+ * @typedef {{lowers_coverage?: string[]}} Preview an answer to what_if
+ * @param {string[]} effects @param {Preview} [preview] @returns {boolean} whether the preview has each of the effects
+ */
+function hasShown(effects, preview) {
+  const shown = (preview?.lowers_coverage ?? []).map(sentence);
+  return effects.length > 0 && effects.every((effect) => shown.includes(sentence(effect)));
+}
+
 /** @type {WeakMap<object, string[]>} */
 const warnings = new WeakMap();
 
@@ -212,9 +229,12 @@ export const warningsOf = (answer) => warnings.get(answer) ?? [];
 
 /**
  * send returns the answer to a change. It throws Waits if the change has only been asked for.
- * @param {string} method @param {string} path @param {object} [body] @param {Query} [query] @returns {Promise<any>}
+ * A change with a loss is forced only after the server has listed the loss, and the user has agreed to that list.
+ * @param {string} method @param {string} path @param {object} [body] @param {Query} [query]
+ * @param {Preview} [confirmed] the preview that the user has read and agreed to
+ * @returns {Promise<any>}
  */
-export async function send(method, path, body, query) {
+export async function send(method, path, body, query, confirmed) {
   try {
     const response = await ask(method, path, { body, query });
     const answer = await response.json();
@@ -225,6 +245,12 @@ export async function send(method, path, body, query) {
       await second.waits(e);
       throw new Waits();
     }
+    if (e instanceof Problem && e.code === "needs_force" && !(query && "force" in query)) {
+      if (!hasShown(e.effects, confirmed) && !(await dialogs.confirmLoss(e.effects))) {
+        throw new DOMException("The user has cancelled.", "AbortError");
+      }
+      return send(method, path, body, { ...query, force: true }, confirmed);
+    }
     // The form of a hold has its reason.
     const reason =
       e instanceof Problem &&
@@ -232,7 +258,7 @@ export async function send(method, path, body, query) {
       e.code === "invalid" &&
       !path.startsWith("/holds/") &&
       (await second.reason(e));
-    return reason ? send(method, path, body, { ...query, reason }) : Promise.reject(e);
+    return reason ? send(method, path, body, { ...query, reason }, confirmed) : Promise.reject(e);
   }
 }
 

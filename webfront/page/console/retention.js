@@ -86,7 +86,7 @@ function changeRetention(c) {
     ) {
       return false;
     }
-    await send("PATCH", at`/categories/${c.id}`, body, { reason: why });
+    await send("PATCH", at`/categories/${c.id}`, body, { reason: why }, foreseen);
     done("The retention is changed.");
     return reload();
   };
