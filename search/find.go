@@ -60,6 +60,10 @@ type MessageQuery struct {
 	NotBy       event.Principal // not under this address
 	PostedAfter event.Offset    // only messages of later events, and no imported ones; 0: all
 
+	// ExpiredUpTo returns the time up to which the messages of a room are neither hits nor originals of forwards. It
+	// does not change Result.Total. nil: no message has expired.
+	ExpiredUpTo func(event.RoomID) event.Time
+
 	synonyms   map[string][]string
 	compliance *compliancequery.Query
 
@@ -82,6 +86,10 @@ func (q *MessageQuery) SetSynonyms(of func(word string) []string) {
 		}
 		return nil
 	})
+}
+
+func (q *MessageQuery) hasExpired(room event.RoomID, at event.Time) bool {
+	return q.ExpiredUpTo != nil && at <= q.ExpiredUpTo(room)
 }
 
 func (q *MessageQuery) parse() (words.Query, error) {

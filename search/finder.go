@@ -133,7 +133,8 @@ func (f *finder) check(in *segment, doc uint32) (c candidate, err error) {
 	err = in.row(doc, func(o event.Offset, r row) {
 		if c.moment = (moment{r.at, o}); f.which.has(r) {
 			room := r.roomID()
-			if (f.visible == nil || f.visible(room)) && (f.within == nil || f.within(room, o)) {
+			isShown := (f.visible == nil || f.visible(room)) && !f.q.hasExpired(room, r.at)
+			if isShown && (f.within == nil || f.within(room, o)) {
 				c.hit = Hit{Offset: o, Room: room, MessageID: r.id}
 			}
 		}

@@ -58,7 +58,7 @@ func (s *Search) addForwards(ctx context.Context, q *MessageQuery, which *select
 	found := &byOriginals{messages: map[messageKey]bool{}}
 	var next []string // the documents of the newly found forwards that are originals too
 	add := func(o event.Offset, r row) {
-		if !q.readable(r.roomID()) {
+		if room := r.roomID(); !q.readable(room) || q.hasExpired(room, r.at) {
 			return
 		}
 		for _, link := range q.forwards.ForwardsOf(o) {

@@ -77,9 +77,9 @@ func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 	device := s.front.returning(d.in, d.endpoint)
 	var backlog catchup.Backlog
 	if d.sipe {
-		backlog = catchup.ChatBacklogOf(s.state, device, &room, automatic)
+		backlog = catchup.ChatBacklogOf(s.state, device, &room, gate.LastExpired(s.front.backend, room.ID), automatic)
 	} else {
-		backlog = catchup.BacklogOf(s.state, device, &room)
+		backlog = catchup.BacklogOf(s.state, device, &room, gate.LastExpired(s.front.backend, room.ID))
 	}
 	if backlog.Empty() && !d.reliesOnServer() {
 		return

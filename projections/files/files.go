@@ -16,7 +16,7 @@ import (
 const Name = "files"
 
 // version of the rows. Increase it when they change.
-const version = 4
+const version = 5
 
 // Unposted is how long a file is kept to which no message has linked yet.
 const Unposted = 24 * time.Hour
@@ -82,6 +82,7 @@ const (
 	rowDue     = 'd' // when (8 bytes), id
 	rowMessage = 'm' // room, NUL, message id (8 bytes): message
 	rowLink    = 'x' // id, then the key of a message that links to it from another room, or was imported before it: message
+	rowShown   = 's' // id, then the key of a message that has it and is not replaced: the time of that message (8 bytes)
 	rowPool    = 'p' // the chain value (32 bytes) of the event with which the pool began
 
 	rowUnread   = 'u' // the complement of the upload's offset (8 bytes): id of a file that exists and has no FileRead
@@ -101,6 +102,10 @@ func number[T ~uint64 | ~int64](n T) []byte { return binary.BigEndian.AppendUint
 
 func messageKey(room event.RoomID, id uint64) []byte {
 	return key(rowMessage, []byte(room), []byte{0}, number(id))
+}
+
+func shownKey(id event.FileID, messageKey []byte) []byte {
+	return key(rowShown, []byte(id), messageKey)
 }
 
 // Files is the projection and its reader.

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"parley/log/event"
@@ -136,6 +137,20 @@ func held(r projections.Reader, id event.FileID, keeps func(event.RoomID) []even
 		return err == nil && !kept
 	})
 	return kept, errors.Join(scan, err)
+}
+
+// ShownAfter reports whether users see a message with a file that was posted in the file's room after a time.
+func (f *Files) ShownAfter(file *File, t event.Time) (shown bool, err error) {
+	r, err := f.reader()
+	if err != nil {
+		return false, err
+	}
+	first, last := shownKey(file.ID, messageKey(file.Room, 0)), shownKey(file.ID, messageKey(file.Room, math.MaxUint64))
+	err = r.Scan(first, append(last, 0), func(_, at []byte) bool {
+		shown = len(at) == 8 && event.Time(binary.BigEndian.Uint64(at)) > t
+		return !shown
+	})
+	return shown, err
 }
 
 // LinkedFrom returns the other rooms in which a message links to a file, ascending.

@@ -176,6 +176,11 @@ func (t table) link(e *event.Envelope, m *event.ChatMessage) error {
 	if len(row.files)+len(row.noted) == 0 {
 		return nil
 	}
+	for _, id := range row.files {
+		if err := t.Set(shownKey(id, messageKey(e.Room, m.ID)), number(m.At)); err != nil {
+			return err
+		}
+	}
 	return t.Set(messageKey(e.Room, m.ID), wire.Marshal(&row))
 }
 
@@ -185,8 +190,9 @@ func (t table) replace(room event.RoomID, id uint64) error {
 	if err != nil || m == nil || m.replaced {
 		return err
 	}
-	for _, id := range m.files {
-		if err := t.change(room, id, func(f *File) { f.Replaced++ }); err != nil {
+	for _, file := range m.files {
+		err := t.change(room, file, func(f *File) { f.Replaced++ })
+		if err := errors.Join(err, t.Delete(shownKey(file, messageKey(room, id)))); err != nil {
 			return err
 		}
 	}
@@ -206,6 +212,7 @@ func (t table) unlink(e *event.Envelope, removed func(event.MessageRef, event.Pr
 			keys, files = append(keys, append([]byte(nil), k...)), append(files, m.files...)
 			for _, id := range m.files {
 				lastMessages[id] = m.offset
+				keys = append(keys, shownKey(id, k))
 			}
 			for _, id := range m.noted {
 				keys = append(keys, key(rowLink, []byte(id), k))

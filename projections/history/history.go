@@ -30,7 +30,7 @@ import (
 const Name = "history"
 
 // version of the rows. Increase it when they change.
-const version = 9
+const version = 10
 
 // Message is a message as it was posted. An imported one has the author and time of its export file.
 type Message struct {
@@ -176,6 +176,8 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 		return forget(w, e.Room)
 	case *event.ClockCorrected:
 		return redate(w, e.At)
+	case *event.ErasureOrdered:
+		return hideReactions(w, e.Offset, r)
 	}
 	if err := cmp.Or(react(w, &e), noteAwaited(w, &e)); err != nil {
 		return err
@@ -373,6 +375,8 @@ const (
 	counted = "\x10" // the Reactions to a message
 	reacted = "\x11" // see reactorKey
 	awaited = "\x12" // see noteAwaited
+
+	reactedBy = "\x13" // see addressKey
 )
 
 // newestKey is the key of the id of a message's newest version. id is that of the first version.

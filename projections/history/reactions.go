@@ -22,6 +22,9 @@ import (
 type Reactions struct {
 	Offset event.Offset // of the last change
 	Counts []Count      // in the order in which the emoji came
+
+	hidden uint64  // how many of the reactions users do not get
+	shown  []Count // Counts without them, if there are any
 }
 
 // Count says how many people have reacted with an emoji.
@@ -33,13 +36,22 @@ type Count struct {
 // Code reads or writes a row.
 func (r *Reactions) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &r.Offset)
-	wire.Subs(c, 2, &r.Counts, func(n *Count, c *wire.Coder) { wire.Str(c, 1, &n.Emoji); wire.Uint(c, 2, &n.People) })
+	wire.Subs(c, 2, &r.Counts, (*Count).code)
+	wire.Uint(c, 3, &r.hidden)
+	wire.Subs(c, 4, &r.shown, (*Count).code)
+}
+
+func (n *Count) code(c *wire.Coder) {
+	wire.Str(c, 1, &n.Emoji)
+	wire.Uint(c, 2, &n.People)
 }
 
 // Find returns where an emoji is in Counts, -1 if it is not.
-func (r *Reactions) Find(emoji string) int {
+func (r *Reactions) Find(emoji string) int { return findCount(r.Counts, emoji) }
+
+func findCount(counts []Count, emoji string) int {
 	emoji = bare(emoji)
-	return slices.IndexFunc(r.Counts, func(n Count) bool { return bare(n.Emoji) == emoji })
+	return slices.IndexFunc(counts, func(n Count) bool { return bare(n.Emoji) == emoji })
 }
 
 // bare returns an emoji without the selectors of its colourful form, which some keyboards add and others do not.
@@ -53,6 +65,9 @@ type Reactor struct {
 
 	Ordinal uint64 // see event.Reacted
 	Bot     bool   // it was sent with a token
+
+	offset event.Offset // of its event
+	hidden bool         // from users
 }
 
 // reactorKey is that of the message, then the address and NUL. The row has the reactions of that address. No key has an
@@ -71,14 +86,17 @@ func (row *reactorRow) Code(c *wire.Coder) {
 		wire.Int(c, 2, &r.At)
 		wire.Uint(c, 3, &r.Ordinal)
 		c.Bool(4, &r.Bot)
+		wire.Uint(c, 5, &r.offset)
+		c.Bool(6, &r.hidden)
 	})
 }
 
-// set adds a reaction or takes it away, and reports whether that changes the count of its emoji.
-func (row *reactorRow) set(reaction Reactor, undo bool) (counts bool) {
+// set adds a reaction or takes it away, and reports whether the row had it, and whether it was hidden.
+func (row *reactorRow) set(reaction Reactor, undo bool) (had, wasHidden bool) {
 	i, had := slices.BinarySearchFunc(*row, reaction, func(a, b Reactor) int {
 		return cmp.Or(cmp.Compare(a.Emoji, b.Emoji), cmp.Compare(a.Ordinal, b.Ordinal))
 	})
+	wasHidden = had && (*row)[i].hidden
 	switch {
 	case had && undo:
 		*row = slices.Delete(*row, i, i+1)
@@ -87,7 +105,7 @@ func (row *reactorRow) set(reaction Reactor, undo bool) (counts bool) {
 	case !undo:
 		*row = slices.Insert(*row, i, reaction)
 	}
-	return had == undo
+	return had, wasHidden
 }
 
 var errUpdater = errors.New("internal error: a reaction needs a projections.Updater")
@@ -152,20 +170,19 @@ func count(
 			return nil, err
 		}
 		for _, r := range list {
-			details.Emoji = bare(r.Emoji)
+			details.Emoji, details.offset = bare(r.Emoji), e.Offset
 			for _, by := range r.By {
 				err := rows.Update(reactorKey(e.Room, id, by), func(stored []byte) ([]byte, error) {
 					var row reactorRow
 					if err := wire.Unmarshal(stored, &row); err != nil {
 						return nil, err
 					}
-					if row.set(details, undo) {
-						sum.change(r.Emoji, undo)
-					}
+					had, wasHidden := row.set(details, undo)
+					sum.change(r.Emoji, undo, had, wasHidden)
 					if len(row) == 0 {
-						return nil, nil
+						return nil, setByUpdate(rows, addressKey(e.Room, id, by), nil)
 					}
-					return wire.Marshal(&row), nil
+					return wire.Marshal(&row), setByUpdate(rows, addressKey(e.Room, id, by), []byte{1})
 				})
 				if err != nil {
 					return nil, err
@@ -177,18 +194,34 @@ func count(
 	})
 }
 
-func (r *Reactions) change(emoji string, less bool) {
-	switch i := r.Find(emoji); {
+// change counts a reaction that is added or taken away. had and wasHidden are the results of reactorRow.set.
+func (r *Reactions) change(emoji string, undo, had, wasHidden bool) {
+	if had == undo {
+		r.Counts = changeCount(r.Counts, emoji, undo)
+	}
+	if wasHidden {
+		r.hidden--
+	}
+	if wasShown := had && !wasHidden; r.hidden == 0 {
+		r.shown = nil
+	} else if wasShown == undo {
+		r.shown = changeCount(r.shown, emoji, undo)
+	}
+}
+
+func changeCount(counts []Count, emoji string, less bool) []Count {
+	switch i := findCount(counts, emoji); {
 	case i < 0 && !less:
-		r.Counts = append(r.Counts, Count{emoji, 1})
+		return append(counts, Count{emoji, 1})
 	case i < 0:
 	case !less:
-		r.Counts[i].People++
-	case r.Counts[i].People == 1:
-		r.Counts = slices.Delete(r.Counts, i, i+1)
+		counts[i].People++
+	case counts[i].People == 1:
+		return slices.Delete(counts, i, i+1)
 	default:
-		r.Counts[i].People--
+		counts[i].People--
 	}
+	return counts
 }
 
 // dropReactions deletes the reactions to some messages, which ascend by id.
@@ -203,6 +236,9 @@ func dropReactions(rows projections.ReadWriter, room event.RoomID, gone []Messag
 			id := binary.BigEndian.Uint64(k[len(first)-8:])
 			if _, is := slices.BinarySearchFunc(gone, id, func(m Message, id uint64) int { return cmp.Compare(m.ID, id) }); is {
 				keys = append(keys, slices.Clone(k))
+				if kind == reacted {
+					keys = append(keys, addressKey(room, id, event.Principal(k[len(first):len(k)-1])))
+				}
 			}
 			return true
 		}))
@@ -215,9 +251,14 @@ func dropReactions(rows projections.ReadWriter, room event.RoomID, gone []Messag
 		return errUpdater
 	}
 	for _, k := range keys {
-		err = cmp.Or(err, w.Update(k, func([]byte) ([]byte, error) { return nil, nil }))
+		err = cmp.Or(err, setByUpdate(w, k, nil))
 	}
 	return err
+}
+
+// setByUpdate writes a row, or with nil deletes it.
+func setByUpdate(rows projections.Updater, key, value []byte) error {
+	return rows.Update(key, func([]byte) ([]byte, error) { return value, nil })
 }
 
 // scanReactions visits rows of reactions until visit fails or wants no more.
@@ -239,12 +280,14 @@ func (t Timeline) scanReactions(first, end []byte, visit func(k, v []byte) (more
 // Reactions returns the counts of those messages with first <= id <= last that have ever had reactions.
 func (t Timeline) Reactions(room event.RoomID, first, last uint64) (map[uint64]Reactions, error) {
 	out := map[uint64]Reactions{}
-	return out, t.scanReactions(key(counted+room, first), append(key(counted+room, last), 0), func(k, v []byte) (bool, error) {
+	end := append(key(counted+room, last), 0)
+	err := t.scanReactions(key(counted+room, first), end, func(k, v []byte) (bool, error) {
 		var r Reactions
 		err := wire.Unmarshal(v, &r)
 		out[binary.BigEndian.Uint64(k[len(k)-8:])] = r
 		return true, err
 	})
+	return out, cmp.Or(err, t.keepShown(room, out))
 }
 
 // ReactionsTo is Reactions for some messages, in any order.
@@ -292,7 +335,7 @@ func (t Timeline) ReactorsAs(s *chat.State, room event.RoomID, id uint64, user e
 // NextOrdinal returns event.Reacted.Ordinal for a new reaction of a user.
 func (t Timeline) NextOrdinal(s *chat.State, room event.RoomID, id uint64, user event.Principal, emoji string,
 ) (next uint64, err error) {
-	under, err := t.Reactors(room, id, user, math.MaxInt)
+	under, err := t.h.Timeline().Reactors(room, id, user, math.MaxInt) // a hidden reaction keeps its ordinal
 	for _, r := range under {
 		if r.Emoji == bare(emoji) && !s.Wrote(user, r.By, r.At) {
 			next = max(next, r.Ordinal+1)
@@ -314,6 +357,9 @@ func (t Timeline) Reactors(room event.RoomID, id uint64, by event.Principal, mos
 		var row reactorRow
 		if !ok || wire.Unmarshal(v, &row) != nil {
 			return false, fmt.Errorf("a reaction to message %d of room %s has a wrong form: %w", id, room, event.ErrCorrupt)
+		}
+		if t.isForUsers() {
+			row = slices.DeleteFunc(row, func(r Reactor) bool { return r.hidden })
 		}
 		for _, r := range row[:min(len(row), most-len(out))] {
 			r.By = event.Principal(address)

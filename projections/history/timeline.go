@@ -71,7 +71,10 @@ func placeRow(m *Message, fate Fate) []byte {
 }
 
 // Timeline answers where messages stand in the order of posting, and who has reacted to them. It gives no texts, so all fronts may ask it.
-type Timeline struct{ h *History }
+type Timeline struct {
+	h      *History
+	expiry Expiry // nil unless it is for users
+}
 
 // Timelines is implemented by pools whose rooms can have messages in any order.
 type Timelines interface {
@@ -80,7 +83,7 @@ type Timelines interface {
 }
 
 // Timeline returns the order of posting.
-func (h *History) Timeline() Timeline { return Timeline{h} }
+func (h *History) Timeline() Timeline { return Timeline{h: h} }
 
 // LastRewrite returns an offset after which no event has changed, replaced or removed a message in any room.
 func (t Timeline) LastRewrite() event.Offset { return event.Offset(t.h.lastRewrite.Load()) }
@@ -120,6 +123,9 @@ func (t Timeline) scan(kind string, room event.RoomID, in Span, back bool, visit
 
 // Places returns the places of the first n messages in a span, or with back those of the last n, last first. n is at least 1.
 func (t Timeline) Places(room event.RoomID, in Span, back bool, n int) (out []Place, err error) {
+	if until := t.expiredUpTo(room); until != NoExpiry && in.First.At <= until {
+		in.First = Place{At: until + 1}
+	}
 	err = t.scan(kept, room, in, back, func(p Place, _ []byte) bool {
 		out = append(out, p)
 		return len(out) < n

@@ -22,6 +22,8 @@ type Query struct {
 	ByName   bool // leaves out those calls and the mentions of groups
 
 	Listable []event.RoomID // the result of chat.State.Listable for the user, if the caller has it already
+
+	ExpiredUpTo func(event.RoomID) event.Time // Newest leaves out the messages up to this time; nil: none
 }
 
 // Window selects messages of one room by their ids.
@@ -186,13 +188,18 @@ func (s *search) scan(name event.Principal, room event.RoomID, window Window,
 	if back, ok := s.rows.(projections.BackReader); ok {
 		scan, remaining = back.ScanBack, s.PerRoom
 	}
+	expiredUpTo := event.Time(math.MinInt64)
+	if s.ExpiredUpTo != nil {
+		expiredUpTo = s.ExpiredUpTo(room)
+	}
 	first, end := nameKey(name, room, window.First), append(nameKey(name, room, window.Last), 0)
 	return scan(first, end, func(key, value []byte) bool {
 		id := binary.BigEndian.Uint64(key[len(key)-8:])
 		if len(value) < 8 || !window.contains(id) {
 			return true
 		}
-		if counts(event.Principal(value[8:]), event.Time(binary.BigEndian.Uint64(value))) {
+		at := event.Time(binary.BigEndian.Uint64(value))
+		if at > expiredUpTo && counts(event.Principal(value[8:]), at) {
 			s.found.add(room, id, s.PerRoom)
 			remaining--
 		}

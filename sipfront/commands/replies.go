@@ -35,7 +35,7 @@ func (d *Desk) addContext(ctx context.Context, c *display.Context, room event.Ro
 // addAnnotations adds the pins and reactions of messages.
 func (d *Desk) addAnnotations(ctx context.Context, c *display.Context, room event.RoomID, list []history.Message,
 ) error {
-	c.Annotate = true
+	c.Annotate, c.ExpiredUpTo = true, gate.ExpiredUpTo(d.Pool, room)
 	from, ok := d.Pool.(history.Timelines)
 	if !ok {
 		return nil

@@ -75,7 +75,7 @@ func (c *call) botRooms() error {
 	st := c.front.cfg.Pool.State()
 	var rooms []view.Room
 	for _, r := range listedRooms(st, c.in.User) {
-		rooms = append(rooms, view.RoomOf(st, &r, c.in.User))
+		rooms = append(rooms, c.front.reader.RoomOf(st, &r, c.in.User))
 	}
 	view.SortByName(rooms)
 	out := []botRoom{}

@@ -75,7 +75,7 @@ func (c *call) findRooms() error {
 	out := Rooms{Rooms: []view.Room{}, More: len(found) > int(skip)+most, Total: len(found)}
 	for _, m := range found[min(len(found), int(skip)):min(len(found), int(skip)+most)] {
 		r, _ := st.Room(m.id)
-		out.Rooms = append(out.Rooms, view.RoomOf(st, &r, user))
+		out.Rooms = append(out.Rooms, c.front.reader.RoomOf(st, &r, user))
 	}
 	return answer.JSON(c.w, http.StatusOK, out)
 }
@@ -138,7 +138,7 @@ func (c *call) members() error {
 	}
 	st := c.front.cfg.Pool.State()
 	own := st.Rights(r.ID, c.ticket.User)
-	out := about{Room: view.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
+	out := about{Room: c.front.reader.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
 		out.Total = c.front.memberCounts.of(st, &r, time.Now())
 		return answer.JSON(c.w, http.StatusOK, out)

@@ -15,11 +15,13 @@ import (
 	"time"
 
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/gate"
 	"parley/internal/front/answer"
 	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"
+	"parley/projections/history"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
 	"parley/webfront/browser/view"
@@ -273,7 +275,21 @@ func (f *Front) file(ctx context.Context, id event.FileID) (out projected.File, 
 		return out, false, err
 	}
 	out, ok, err = f.cfg.Files.Get(id)
-	return out, ok && isShared(&out, time.Now()), err
+	if !ok || err != nil || !isShared(&out, time.Now()) {
+		return out, false, err
+	}
+	expired, err := f.hasExpired(&out)
+	return out, !expired, err
+}
+
+// hasExpired reports whether all messages with a file are past their maximum retention. With an error it reports true.
+func (f *Front) hasExpired(file *projected.File) (bool, error) {
+	until := gate.ExpiredUpTo(f.cfg.Pool, file.Room)
+	if until == history.NoExpiry || file.Messages == 0 {
+		return false, nil
+	}
+	shown, err := f.cfg.Files.ShownAfter(file, until)
+	return !shown, err
 }
 
 // isShared reports whether users can have a file that exists.

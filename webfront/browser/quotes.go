@@ -120,7 +120,8 @@ func (c *call) botPins() error {
 		return err
 	}
 	st := c.front.cfg.Pool.State()
-	return answer.JSON(c.w, http.StatusOK, map[string][]uint64{"pins": append([]uint64{}, view.PinsOf(st, room.ID, st.Rights(room.ID, c.in.User))...)})
+	pins := c.front.reader.RoomOf(st, &room, c.in.User).Pins
+	return answer.JSON(c.w, http.StatusOK, map[string][]uint64{"pins": append([]uint64{}, pins...)})
 }
 
 // heardAct is a reaction or a pin, for a program that has asked for those.

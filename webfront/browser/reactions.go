@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -23,10 +24,10 @@ func (c *call) annotate(room event.RoomID, list []view.Message) error {
 		ids[i] = cmp.Or(list[i].Replaces, list[i].ID)
 	}
 	all, err := c.front.reader.ReactionsTo(c.r.Context(), room, ids, c.in.User)
-	st := c.front.cfg.Pool.State()
+	st, expiredUpTo := c.front.cfg.Pool.State(), gate.ExpiredUpTo(c.front.cfg.Pool, room)
 	for i := range list {
 		if m := &list[i]; !m.Hidden && !m.Withdrawn {
-			m.Reactions, m.Pinned = all[ids[i]], st.IsPinned(room, ids[i])
+			m.Reactions, m.Pinned = all[ids[i]], gate.IsPinned(st, room, ids[i], expiredUpTo)
 			view.SetMyGroups(st, m, c.in.User)
 		}
 	}

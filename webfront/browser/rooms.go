@@ -57,7 +57,7 @@ func (c *call) presentRoom(id event.RoomID) (view.Room, error) {
 	if !ok || apart.KeptOut(st, id, c.ticket.User) {
 		return view.Room{}, chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
-	return view.RoomOf(st, &r, c.ticket.User), nil
+	return c.front.reader.RoomOf(st, &r, c.ticket.User), nil
 }
 
 // Inside is a room that the user has entered.
@@ -88,7 +88,7 @@ func (c *call) showInside(id event.RoomID) error {
 		return chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
 	users, many := hub.RosterOf(st, id)
-	in := Inside{Room: view.RoomOf(st, &r, c.ticket.User), People: view.PersonsOf(st, users), Many: many}
+	in := Inside{Room: c.front.reader.RoomOf(st, &r, c.ticket.User), People: view.PersonsOf(st, users), Many: many}
 	in.Members = c.front.memberCounts.of(st, &r, time.Now())
 	return answer.JSON(c.w, http.StatusOK, in)
 }

@@ -38,6 +38,9 @@ func (c *call) searchFiles(ctx context.Context, st *chat.State, ask *search.Mess
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
 	allowed := func(file *projected.File) bool {
+		if expired, _ := c.front.hasExpired(file); expired {
+			return false
+		}
 		return isShared(file, time.Now()) && gate.MaySearchFile(c.front.cfg.Pool.State(), file, c.ticket.User)
 	}
 	query := filesearch.Query{Typed: ask.Text, Matches: matcher.MatchesText, AsOf: st.Offset(), Allowed: allowed}

@@ -475,6 +475,11 @@ func (s *Service) forgetOld(now time.Time) {
 // Get returns a file that exists.
 func (s *Service) Get(id event.FileID) (files.File, bool, error) { return s.cfg.Index.Get(id) }
 
+// ShownAfter reports whether users see a message with a file that was posted after a time.
+func (s *Service) ShownAfter(f *files.File, t event.Time) (bool, error) {
+	return s.cfg.Index.ShownAfter(f, t)
+}
+
 // LinkedFrom returns the other rooms in which a message links to a file.
 func (s *Service) LinkedFrom(f *files.File) ([]event.RoomID, error) { return s.cfg.Index.LinkedFrom(f) }
 

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 )
@@ -81,7 +80,6 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 				switch {
 				case !wasUnread[first] || marker.Visitor || !marker.hasRead(m.id) || mayBeRead:
 				case !w.historyShows(p, m): // a marker passes what is gone, and a job may have removed it just now
-				case w.hasExpired(m): // it is not unread, although a legal hold keeps it
 				default:
 					complain("a message becomes read that no device has shown", "%s has read %s, message %d: %+v",
 						p, m, m.id, marker)
@@ -89,21 +87,6 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 			}
 		}
 	}
-}
-
-// hasExpired reports whether a message was older than its retention period at a purge of its room.
-func (w *world) hasExpired(m *message) bool {
-	var postedAt time.Time
-	for _, e := range w.pool.Events(1, "kind=posted&kind=messages_purged", "room="+m.room.id) {
-		if e.Kind == "posted" && e.MessageID == m.id {
-			postedAt = e.At
-		}
-		retentionDays := pooltest.DecodeLines[struct{ Days int }](w.t, e.Line)[0].Days
-		if retentionDays > 0 && !postedAt.IsZero() && !postedAt.AddDate(0, 0, retentionDays).After(e.At) {
-			return true
-		}
-	}
-	return false
 }
 
 // isIn reports whether some words include a version of the message.

@@ -51,5 +51,6 @@ func (b webBackend) FindMessages(ctx context.Context, q search.MessageQuery, vis
 		return nil, err
 	}
 	defer done()
+	q.ExpiredUpTo = b.ExpiredUpTo
 	return b.Hits(ctx, q, visible)
 }

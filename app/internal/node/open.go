@@ -180,6 +180,7 @@ func (n *Node) openFiles() error {
 
 // openReaders opens the parts that need the log, its views and the pool.
 func (n *Node) openReaders() error {
+	n.views.Now = n.raft.Now
 	n.signIns = signins.New(n.id, n.backend(), n.logger)
 	n.signIns.Load(n.cfg.Data)
 	n.archives = &archives.Archives{Config: &n.cfg, Log: n.log, Views: n.views, Files: n.files, Pool: n.agent, Now: n.raft.Now, Logger: n.logger}

@@ -292,7 +292,7 @@ func (x *Index) ForUser(user event.Principal, room event.RoomID, root uint64) (F
 	if f := a.find(user); f != nil {
 		return followedBy(*f, room, root), nil
 	}
-	first, err := getMessage(rows, room, root)
+	first, err := x.shownMessage(rows, room, root)
 	if err != nil {
 		return thread, err
 	}
@@ -328,7 +328,7 @@ func (x *Index) CountUnread(thread Followed, person event.Tenures, limit int) (n
 	if err != nil || thread.Unread == 0 {
 		return 0, err
 	}
-	err = scanReplies(rows, thread.Room, thread.Root, thread.Unread, math.MaxUint64, func(m message) bool {
+	err = x.scanReplies(rows, thread.Room, thread.Root, thread.Unread, math.MaxUint64, func(m message) bool {
 		if m.folded && !m.imported && !person.Has(m.by, m.at) {
 			n++
 		}
@@ -344,7 +344,7 @@ func (x *Index) RepliesOfOthers(room event.RoomID, root, upTo uint64, person eve
 		return nil, err
 	}
 	var ids []uint64
-	err = scanReplies(rows, room, root, 0, upTo, func(m message) bool {
+	err = x.scanReplies(rows, room, root, 0, upTo, func(m message) bool {
 		if !m.imported && !person.Has(m.by, m.at) {
 			ids = append(ids, m.id)
 		}

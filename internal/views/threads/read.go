@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -33,8 +34,12 @@ func (x *Index) Thread(room event.RoomID, root uint64) (Thread, error) {
 	if err := wire.Unmarshal(value, &sum); err != nil {
 		return Thread{}, err
 	}
-	thread := Thread{Offset: sum.offset, Replies: sum.replies}
-	err = scanReplies(rows, room, root, 0, math.MaxUint64, func(m message) bool {
+	expired, err := countExpired(rows, room, root, x.expiredUpTo(room))
+	if err != nil {
+		return Thread{}, err
+	}
+	thread := Thread{Offset: sum.offset, Replies: max(sum.replies-expired, 0)}
+	err = x.scanReplies(rows, room, root, 0, math.MaxUint64, func(m message) bool {
 		thread.LastID, thread.LastAt = m.id, m.at
 		return false
 	})
@@ -42,13 +47,19 @@ func (x *Index) Thread(room event.RoomID, root uint64) (Thread, error) {
 }
 
 // scanReplies visits the replies of a thread with first <= id <= last, the newest first, until visit returns false.
-func scanReplies(rows projections.BackReader, room event.RoomID, root, first, last uint64,
+func (x *Index) scanReplies(rows projections.BackReader, room event.RoomID, root, first, last uint64,
 	visit func(message) bool) error {
 	if first > last {
 		return nil
 	}
-	prefix := key(threadReplies+room, root)
-	return scanMessages(rows.ScanBack, withID(prefix, first), withID(prefix, last), visit)
+	prefix, until := key(threadReplies+room, root), x.expiredUpTo(room)
+	var bad error
+	err := scanMessages(rows.ScanBack, withID(prefix, first), withID(prefix, last), func(m message) bool {
+		var expired bool
+		expired, bad = hasExpired(rows, room, m, until)
+		return bad == nil && (expired || visit(m))
+	})
+	return cmp.Or(err, bad)
 }
 
 // seekAfter is the largest gap between ids over which one scan is cheaper than two.
@@ -98,7 +109,7 @@ func (x *Index) Replies(room event.RoomID, root, upTo uint64, limit int) ([]uint
 		return nil, err
 	}
 	var ids []uint64
-	err = scanReplies(rows, room, root, 0, upTo, func(m message) bool {
+	err = x.scanReplies(rows, room, root, 0, upTo, func(m message) bool {
 		ids = append(ids, m.id)
 		return len(ids) < limit
 	})
@@ -146,10 +157,10 @@ func (x *Index) Folded(room event.RoomID, ids []uint64) (map[uint64]bool, error)
 	if err != nil {
 		return nil, err
 	}
-	folded := map[uint64]bool{}
+	folded, until := map[uint64]bool{}, x.expiredUpTo(room)
 	err = visitMessages(rows, room, slices.Collect(maps.Keys(replies)), func(root message) {
 		for _, id := range replies[root.id] {
-			folded[id] = root.by != ""
+			folded[id] = root.by != "" && root.at > until
 		}
 	})
 	return folded, err
@@ -161,7 +172,7 @@ func (x *Index) Has(room event.RoomID, id uint64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	m, err := getMessage(rows, room, id)
+	m, err := x.shownMessage(rows, room, id)
 	return m.by != "", err
 }
 
@@ -173,7 +184,7 @@ func (x *Index) RecentAuthors(st *chat.State, room event.RoomID, root uint64, li
 	}
 	var authors []event.Principal
 	remaining := 10 * limit
-	err = scanReplies(rows, room, root, 0, math.MaxUint64, func(m message) bool {
+	err = x.scanReplies(rows, room, root, 0, math.MaxUint64, func(m message) bool {
 		if author, _ := st.Author(m.by, m.at); !slices.Contains(authors, author) {
 			authors = append(authors, author)
 		}

@@ -7,6 +7,7 @@
 package threads
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -14,6 +15,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections"
+	"parley/projections/history"
 )
 
 // Source is implemented by a pool that has an index of threads.
@@ -32,6 +34,9 @@ type Progress interface {
 // Index is the projection and its reader.
 type Index struct {
 	reader atomic.Pointer[projections.Reader]
+
+	whole  *Index // has the rows of an index from ForUsers
+	expiry history.Expiry
 }
 
 var (
@@ -60,7 +65,7 @@ func (x *Index) Load(r projections.Reader, _ event.Offset) error {
 }
 
 func (x *Index) rows() (projections.BackReader, error) {
-	if r := x.reader.Load(); r != nil {
+	if r := cmp.Or(x.whole, x).reader.Load(); r != nil {
 		if back, ok := (*r).(projections.BackReader); ok {
 			return back, nil
 		}

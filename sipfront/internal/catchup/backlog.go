@@ -32,20 +32,22 @@ type Backlog struct {
 	mark chat.Mark
 }
 
-// BacklogOf returns what a device has to catch up on.
-func BacklogOf(st *chat.State, device Device, room *chat.Room) Backlog {
-	return backlogOf(st, device, room, func(*received.View) bool { return false })
+// BacklogOf returns what a device has to catch up on. The messages up to the id lastExpired count as purged.
+func BacklogOf(st *chat.State, device Device, room *chat.Room, lastExpired uint64) Backlog {
+	return backlogOf(st, device, room, lastExpired, func(*received.View) bool { return false })
 }
 
 // ChatBacklogOf is BacklogOf for pidgin-sipe. Its window is empty after a sign-off, and if its user opens the room.
 // Then the backlog includes unread messages that only an earlier window has shown.
-func ChatBacklogOf(st *chat.State, device Device, room *chat.Room, automatic bool) Backlog {
-	return backlogOf(st, device, room, func(view *received.View) bool {
+func ChatBacklogOf(st *chat.State, device Device, room *chat.Room, lastExpired uint64, automatic bool) Backlog {
+	return backlogOf(st, device, room, lastExpired, func(view *received.View) bool {
 		return room.Info.Direct == 0 && (!automatic || view.SignedOff != 0)
 	})
 }
 
-func backlogOf(st *chat.State, device Device, room *chat.Room, hasEmptyWindow func(*received.View) bool) Backlog {
+func backlogOf(st *chat.State, device Device, room *chat.Room, lastExpired uint64,
+	hasEmptyWindow func(*received.View) bool,
+) Backlog {
 	b := Backlog{Room: room.ID, Last: room.LastMessage, mark: st.Mark(device.By, room.ID)}
 	b.View = viewOf(st, device, &b.mark)
 	b.First = max(b.View.Next, 1)
@@ -67,7 +69,7 @@ func backlogOf(st *chat.State, device Device, room *chat.Room, hasEmptyWindow fu
 		}
 	}
 	b.NoHistory = !st.ShowsHistory(room.ID)
-	b.Posted, b.Truncated = newestPosted(room, b.First, b.Last, limit)
+	b.Posted, b.Truncated = newestPosted(room, max(b.First, lastExpired+1), b.Last, limit)
 	if b.Truncated {
 		b.First = b.Posted[0].First
 	}

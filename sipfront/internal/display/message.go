@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/front/access/gate"
 	"parley/internal/text/filename"
 	"parley/internal/text/plain"
 	"parley/internal/text/rtf"
@@ -46,6 +47,8 @@ type Context struct {
 	// With Annotate, a message gets a last line for its pin and its Reactions. That is for the history.
 	Annotate  bool
 	Reactions map[uint64]history.Reactions
+
+	ExpiredUpTo event.Time // an edit does not have the pin of a first version up to this time
 }
 
 // Post returns a message as XCCOS clients get it. history.Of makes the message of a live event.
@@ -67,7 +70,7 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 	text = WithFiles(c.Site, text, m.Links, room, m.ID)
 	if c.Annotate {
 		first := cmp.Or(m.Replaces.Original(), m.ID)
-		text = Annotated(text, st.IsPinned(room, first), c.Reactions[first].Counts)
+		text = Annotated(text, gate.IsPinned(st, room, first, c.ExpiredUpTo), c.Reactions[first].Counts)
 	}
 	if p.Text = text; m.Story {
 		p.Text = content.Join(title, text)

@@ -24,7 +24,7 @@ func (d *Device) queueMissed() {
 	var backlogs []catchup.Backlog
 	device := d.link.Returning()
 	for room := range st.DirectConversations(d.user) {
-		switch b := catchup.BacklogOf(st, device, &room); {
+		switch b := catchup.BacklogOf(st, device, &room, gate.LastExpired(d.cfg.Pool, room.ID)); {
 		case b.Empty(), d.heardBeforeRegistering(room.ID):
 		case gate.May(st, room.ID, d.user) != nil:
 			d.insert(room.ID, 0, d.backlogItem(room.ID, room.LastMessage))
@@ -42,7 +42,8 @@ func (d *Device) backlogItem(id event.RoomID, last uint64) item {
 		st := d.cfg.Pool.State()
 		room, _ := st.Room(id)
 		room.LastMessage = min(room.LastMessage, last) // the later ones are queued
-		if b := catchup.BacklogOf(st, d.link.Returning(), &room); !b.Empty() {
+		b := catchup.BacklogOf(st, d.link.Returning(), &room, gate.LastExpired(d.cfg.Pool, room.ID))
+		if !b.Empty() {
 			d.offer(st, []catchup.Backlog{b}, 1)
 		}
 		return ctx.Err()

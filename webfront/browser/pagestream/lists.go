@@ -61,7 +61,7 @@ func (p *Stream) listAfterPost(st *chat.State, id event.RoomID) []Told {
 
 // roomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
 func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
-	out := view.RoomOf(st, r, p.user)
+	out := p.reader.RoomOf(st, r, p.user)
 	if out.Visitor {
 		out.Skipped = p.unseen(st, r)
 	}

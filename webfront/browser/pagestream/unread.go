@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/front/access/gate"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/webfront/browser/view"
@@ -24,7 +25,8 @@ func (p *Stream) checkUnread(st *chat.State, rooms []view.Room) {
 		if r.LastNew <= r.Read || covers(r.Imports, r.Read+1, r.Last) || !r.MayEnter || !st.ShowsHistory(r.ID) {
 			continue
 		}
-		unread := view.HeaderRange{Room: r.ID, First: r.Read + 1, Last: r.Last, Removals: removals}
+		unread := view.HeaderRange{Room: r.ID, First: r.Read + 1, Last: r.Last, Removals: removals,
+			ExpiredUpTo: gate.ExpiredUpTo(p.reader.Pool, r.ID)}
 		kept, first, err := p.reader.Headers.Newest(unread, timeline)
 		if err != nil {
 			p.reader.Logger.Debug("unread messages are counted without the history", slog.String("error", err.Error()))

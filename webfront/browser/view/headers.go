@@ -16,10 +16,13 @@ type HeaderRange struct {
 	Room        event.RoomID
 	First, Last uint64
 	Removals    uint64 // hub.Listener.Removals, taken before the range is read
+
+	ExpiredUpTo event.Time // gate.ExpiredUpTo, likewise
 }
 
 func (r HeaderRange) covers(other HeaderRange) bool {
-	return r.First <= other.First && r.Last >= other.Last && r.Removals >= other.Removals
+	return r.First <= other.First && r.Last >= other.Last && r.Removals >= other.Removals &&
+		r.ExpiredUpTo == other.ExpiredUpTo
 }
 
 // HeaderCache lets all tabs share one scan of a room's newest messages. The zero value is ready for use.

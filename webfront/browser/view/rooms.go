@@ -110,7 +110,7 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
 		Files:       rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
-		Pins: PinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
+		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify,
 		Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: with, Left: left,
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
@@ -175,8 +175,8 @@ func ByTime(st *chat.State, r *chat.Room) bool {
 	return (r.LastImported != 0 || r.HasGaps()) && st.ShowsHistory(r.ID)
 }
 
-// PinsOf returns the ids of the pinned messages of a room, the oldest pin first, if the user may read them.
-func PinsOf(st *chat.State, room event.RoomID, rights chat.Rights) (ids []uint64) {
+// pinsOf returns the ids of the pinned messages of a room, the oldest pin first, if the user may read them.
+func pinsOf(st *chat.State, room event.RoomID, rights chat.Rights) (ids []uint64) {
 	if pins := st.Pins(room); len(pins) > 0 && rights.ReadHistory && st.ShowsHistory(room) {
 		for _, p := range pins {
 			ids = append(ids, p.MessageID)

@@ -34,6 +34,7 @@ func (v *Views) History(ctx context.Context, room event.RoomID, first, last uint
 // AboutUnlogged returns a message that is in no history, without its text. It returns nil if there is none.
 func (v *Views) AboutUnlogged(ctx context.Context, room event.RoomID, id uint64) (*history.Message, error) {
 	found, err := v.Finder.Unlogged(ctx, v.State(), room, id, id)
+	found = history.Unexpired(found, v.ExpiredUpTo(room))
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
@@ -66,6 +67,7 @@ func (v *Views) Period(ctx context.Context, room event.RoomID, from, to event.Ti
 	if err != nil {
 		return nil, err
 	}
+	t = t.ForUsers(v)
 	first, err := t.Places(room, history.During(from, to), false, 1)
 	if err != nil || len(first) == 0 {
 		return nil, err
@@ -101,6 +103,10 @@ func answerable(err error) error {
 func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids []uint64, total uint64, err error) {
 	m := search.MessageQuery{Text: q.Query.Text, Match: matchOf(q.Query.Match), Rooms: []event.RoomID{q.Room}, By: q.Query.Authors,
 		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit, HasFile: q.HasFile, Important: q.Important, Count: true}
+	m.ExpiredUpTo = v.ExpiredUpTo
+	if until := v.ExpiredUpTo(q.Room); until != history.NoExpiry {
+		m.From = max(m.From, until+1) // for the total
+	}
 	if q.Searcher != "" {
 		m.SetSynonyms(func(name string) []string { return v.nameWords.Mentions(v.State(), q.Searcher, name) })
 	}
@@ -201,6 +207,7 @@ func (v *Views) NewestMentions(user event.Principal, q mentions.Query) (mentions
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	behind := v.Mentions.WaitFor(ctx, at)
+	q.ExpiredUpTo = v.ExpiredUpTo
 	found, err := v.Mentions.Rows.Newest(v.State(), user, q)
 	return found, errors.Join(behind, err)
 }

@@ -22,6 +22,7 @@ import (
 	"parley/internal/front/people"
 	"parley/internal/views/erasure/traces"
 	"parley/internal/views/reviews"
+	"parley/internal/views/threads"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"
@@ -37,6 +38,11 @@ type Views struct {
 	Search    *search.Search
 	Snapshots *snapshots.Store // past room states, from which a case and a new owner of a feed start
 	Finder    *traces.Finder
+
+	UserThreads *threads.Index // Replies without the expired messages
+
+	// Now is the pool's clock, by which messages expire for users. Set it before users read. nil: the time of the log.
+	Now func() event.Time
 
 	// RetryCopiesAfter is the pause of FinishCopies after a failure. Only tests change it.
 	RetryCopiesAfter time.Duration
@@ -126,6 +132,7 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	}
 	v.Tree.YieldTo(load)
 	v.ProofIndex.Rows.PauseWith(v.ProofIndex.YieldTo(load))
+	v.UserThreads = v.Replies.Rows.ForUsers(v)
 	v.Finder = &traces.Finder{Index: v.Traces.Rows, Run: v.Traces.Runner, Log: v.log, History: v.History, Timeline: v.Timeline}
 	v.Finder.ReviewedUpTo = v.ReviewedUpTo
 	v.Finder.Postings = v.Postings.Rows
