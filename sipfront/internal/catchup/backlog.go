@@ -59,7 +59,7 @@ func backlogOf(st *chat.State, device Device, room *chat.Room, lastExpired uint6
 	if b.Empty() {
 		return b
 	}
-	b.First = max(b.First, firstUnread(st, room, &b.mark))
+	b.First = max(b.First, firstUnread(st, room, &b.mark), lastExpired+1)
 	if !HasUnreadMessages(st, room, device.By) {
 		b.First = max(b.First, b.View.BeforeFirstVisit()+1)
 	}
@@ -69,7 +69,7 @@ func backlogOf(st *chat.State, device Device, room *chat.Room, lastExpired uint6
 		}
 	}
 	b.NoHistory = !st.ShowsHistory(room.ID)
-	b.Posted, b.Truncated = newestPosted(room, max(b.First, lastExpired+1), b.Last, limit)
+	b.Posted, b.Truncated = newestPosted(room, b.First, b.Last, limit)
 	if b.Truncated {
 		b.First = b.Posted[0].First
 	}

@@ -17,14 +17,14 @@ func (v *Reader) RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room
 		return out
 	}
 	out.Pins = slices.DeleteFunc(out.Pins, func(id uint64) bool { return !gate.IsPinned(st, r.ID, id, until) })
-	last := min(gate.LastExpired(v.Pool, r.ID), r.LastMessage)
-	removed := r.Removed(max(last, out.Read))
-	if len(removed) > 0 {
-		removed[0][0] = max(removed[0][0], last+1)
+	if last := min(gate.LastExpired(v.Pool, r.ID), r.LastMessage); last > out.Read {
+		for _, run := range r.Removed(last) { // as in chat.State.ReadUpTo
+			if run[0] <= last+1 {
+				last = run[1]
+			}
+		}
+		out.Read, out.Aside, out.Folded = last, r.Aside(last), r.Folded(last)
+		out.Imports, out.Removed = r.Unposted(last), r.Removed(last)
 	}
-	if last > out.Read {
-		removed = slices.Insert(removed, 0, [2]uint64{1, last})
-	}
-	out.Removed = removed
 	return out
 }
