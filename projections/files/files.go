@@ -82,7 +82,7 @@ const (
 	rowDue     = 'd' // when (8 bytes), id
 	rowMessage = 'm' // room, NUL, message id (8 bytes): message
 	rowLink    = 'x' // id, then the key of a message that links to it from another room, or was imported before it: message
-	rowShown   = 's' // id, then the key of a message that has it and is not replaced: the time of that message (8 bytes)
+	rowShown   = 's' // id, then the key of a message that has it and is not replaced: its time (8 bytes)
 	rowPool    = 'p' // the chain value (32 bytes) of the event with which the pool began
 
 	rowUnread   = 'u' // the complement of the upload's offset (8 bytes): id of a file that exists and has no FileRead

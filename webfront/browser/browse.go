@@ -138,7 +138,8 @@ func (c *call) members() error {
 	}
 	st := c.front.cfg.Pool.State()
 	own := st.Rights(r.ID, c.ticket.User)
-	out := about{Room: c.front.reader.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
+	out := about{Room: c.front.reader.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil),
+		Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
 		out.Total = c.front.memberCounts.of(st, &r, time.Now())
 		return answer.JSON(c.w, http.StatusOK, out)

@@ -127,7 +127,9 @@ func TestUsersGetNoHintOfHoldsOrReports(t *testing.T) {
 	compareAfter("expiry", func(s *hintScene) {
 		s.pool.Admin().Must(`PATCH /categories/Office {"retention_days":1}`)
 	}, unexpired...)
-	compareAfter("a purge", func(s *hintScene) { s.pool.Admin().Must("POST /categories/Office/purge {}") }, unexpired...)
+	compareAfter("a purge", func(s *hintScene) {
+		s.pool.Admin().Must("POST /categories/Office/purge {}")
+	}, unexpired...)
 	plain.expect("the purged room", plain.pool.Admin().Must("GET /rooms/Research/messages"), "-falcon")
 
 	compareAfter("an erasure", func(s *hintScene) {
