@@ -238,6 +238,42 @@ func TestNewAccountHasItsClaimedGroups(t *testing.T) {
 	b.want("research")
 }
 
+// Any claim value can be one of an administrator, so the last step of each way needs the right to give roles.
+func TestClaimValuesLockNoAdministratorOut(t *testing.T) {
+	helpDesk := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
+	grant := func(b *bank, scope event.Scope, group string) Command {
+		return &GrantPolicy{Scope: scope, GroupsAndUnits: []event.Principal{b.named(group)}}
+	}
+	for name, way := range map[string]func(b *bank) Command{
+		"mapping":  func(b *bank) Command { return b.remap("banned", "it") },
+		"granting": func(b *bank) Command { return grant(b, "user:off", "chess") },
+		"nesting":  func(b *bank) Command { return b.members(b.id("banned"), b.named("chess")) },
+		"taking the value of a permission away": func(b *bank) Command {
+			b.must(admin, grant(b, "user:on", "chess"))
+			b.must(admin, &GrantPolicy{Scope: "user:on", Users: []event.Principal{b.ann.By, b.ben.By}})
+			b.must(admin, &SetPolicy{Scope: "pool:" + testDomain, Create: true})
+			return b.remap("chess", "nobody")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBank(t)
+			b.must(admin, &SetApprovals{})
+			b.must(admin, &SetPolicy{Scope: "user:off", Create: true})
+			b.must(admin, &SetPolicy{Scope: "user:on", Create: true, Info: event.PolicyInfo{Enabled: true}})
+			b.group("banned")
+			b.must(helpDesk, grant(b, "user:off", "banned"))
+			b.must(helpDesk, b.remap("chess", "games"))
+			lockOut := way(b)
+			b.refusedSaying(helpDesk, lockOut, "because they can be administrators")
+			trial := b.env()
+			trial.Trial = true
+			if _, err := Decide(b.s, Request{Origin: b.ann, Command: lockOut}, trial); err != nil {
+				t.Errorf("an administrator gets: %v", err)
+			}
+		})
+	}
+}
+
 func TestClaimValuesNeedApprovals(t *testing.T) {
 	b := newBank(t)
 	for _, group := range strings.Fields("banking bonds watched checked temps held") {

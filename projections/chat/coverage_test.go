@@ -187,10 +187,6 @@ var coverageChanges = []struct {
 		o.category("Open", []event.Principal{Everyone}, nil)
 		return o.besideBlock(lagOf(0))
 	}},
-	{"removing a held group", `people who join group "team" under legal hold "case"`, func(o *office) Command {
-		team, _ := o.heldGroups()
-		return &RemoveGroup{ID: team}
-	}},
 	{"removing its subgroup", `people who join group "desk"`, func(o *office) Command {
 		_, desk := o.heldGroups()
 		return &RemoveGroup{ID: desk}
@@ -305,17 +301,6 @@ var coverageChanges = []struct {
 			Info: event.HoldInfo{Authors: []event.Principal{event.GroupPrincipal(team)}}})
 		return o.members(team)
 	}},
-	{"removing a member of it", `messages of dan@contoso.test out of legal hold "case"`, func(o *office) Command {
-		team := o.group("team", user("dan"))
-		o.must(admin, &SetHold{Hold: "case",
-			Info: event.HoldInfo{Authors: []event.Principal{event.GroupPrincipal(team)}}})
-		return &RemoveUser{User: user("dan")}
-	}},
-	{"removing a custodian by an import", `out of legal hold "case"`, func(o *office) Command {
-		o.custodian("dan")
-		return &ImportDirectory{Rows: []ImportRow{{Line: 1, Kind: "user", Address: user("dan").Address(),
-			Remove: true}}}
-	}},
 	{"renaming a custodian", "", func(o *office) Command {
 		o.custodian("dan")
 		return o.rename("dan", "eve")
@@ -379,13 +364,25 @@ func rolesNamed(t *testing.T, role roles.Role) roles.Set {
 
 func TestCoverageWithoutTheRightToSeeHolds(t *testing.T) {
 	o := newOffice(t)
-	o.custodian("dan")
+	_, desk := o.heldGroups()
 	helpDesk := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
-	_, err := Decide(o.s, Request{Origin: helpDesk, Command: &RemoveUser{User: user("dan")}}, o.env())
-	if text := fmt.Sprint(err); !strings.Contains(text, "out of a legal hold") || strings.Contains(text, "case") {
+	_, err := Decide(o.s, Request{Origin: helpDesk, Command: &RemoveGroup{ID: desk}}, o.env())
+	if text := fmt.Sprint(err); !strings.Contains(text, "a legal hold") || strings.Contains(text, "case") {
 		t.Errorf("a user administrator gets: %v", err)
 	}
-	o.must(admin, &RemoveUser{User: user("dan")}) // as a directory sync does, which never waits
+}
+
+func TestCustodianIsNotRemoved(t *testing.T) {
+	o := newOffice(t)
+	dan, team := user("dan"), o.group("team", user("dan"))
+	o.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Authors: []event.Principal{event.GroupPrincipal(team)}}})
+	o.must(admin, o.members(team))
+	byImport := &ImportDirectory{Rows: []ImportRow{{Line: 1, Kind: "user", Address: dan.Address(), Remove: true}}}
+	o.refused(o.ann, &RemoveUser{User: dan}, CodeConflict, "D7", dan)
+	o.refused(o.ann, byImport, CodeConflict, "D7", dan)
+	o.must(admin, byImport) // as a directory sync does, which never waits
+	o.must(admin, newAccount("dan"))
+	o.must(o.ann, &RemoveUser{User: dan}) // a namesake is no custodian
 }
 
 // Ordinary commands must not pay for the comparison, however many people there are.

@@ -218,6 +218,20 @@ func TestPoliciesOfGroupsLockNoAdministratorOut(t *testing.T) {
 	}
 }
 
+func TestASecondPolicyLiftsNoBan(t *testing.T) {
+	helpDesk := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
+	for _, grantee := range []string{"bob", "team", "desk"} {
+		a := newArrival(t)
+		a.run("off:" + grantee)
+		if _, _, err := a.do(helpDesk, a.step("on:"+grantee)); !strings.Contains(fmt.Sprint(err), "policy user:off") {
+			t.Errorf("a second grant to %s: %v", grantee, err)
+		}
+		for _, verb := range []string{"none:", "on:", "off:"} {
+			a.must(helpDesk, a.step(verb+grantee))
+		}
+	}
+}
+
 func TestAGroupWithAPolicyIsNotRemoved(t *testing.T) {
 	a := newArrival(t)
 	a.run("off:team off:desk")

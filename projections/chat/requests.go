@@ -67,7 +67,7 @@ func RightOf(c Command) Right {
 // entitled refuses a command from a caller who may never give it. What a user may do in a room is checked later.
 //
 // Rule A1: An administrator needs a role that permits the command. Only somebody who may give roles can change an
-// account that has a role, or change that account's policy, even through a group or unit.
+// account that has a role, or change that account's policy, even through a group, a unit or a claim value.
 //
 // Rule "Administrators": An administrator's rights come from their administrative roles (A1), not from a role in the
 // room. R2, R4, R9 and R10 do not limit administrators. The rules for valid rooms, roles and names do.

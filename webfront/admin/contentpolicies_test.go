@@ -58,7 +58,7 @@ func TestContentPolicyCanKeepARemovedGroup(t *testing.T) {
 	p := newPlace(t, true)
 	want[map[string]any](p.fixture, 201, "POST", "/groups", `{"name":"Gone"}`)
 	group := p.setContentPolicy(`{"action":"flag","terms":["a"],"user":["group:Gone"]}`).Users[0].Principal
-	want[map[string]any](p.fixture, 200, "DELETE", "/groups/Gone", "")
+	p.removeAsPool("/groups", "Gone")
 	if got := p.setContentPolicy(fmt.Sprintf(`{"user":[%q,"alice"]}`, group)); len(got.Users) != 2 {
 		t.Errorf("%+v", got)
 	}

@@ -89,7 +89,7 @@ func (f *fixture) raiseToNewestFormat() {
 func (f *fixture) remake(user string) {
 	f.t.Helper()
 	f.pool.Advance(time.Second)
-	want[any](f, 200, "DELETE", "/users/"+user, "")
+	f.removeAsPool("/users", user)
 	f.pool.Advance(time.Second)
 	want[any](f, 201, "POST", "/users", `{"user":"`+user+`","password":"parley"}`)
 }
@@ -120,7 +120,7 @@ func TestHoldOnGroupKeepsWhoeverWasAMember(t *testing.T) {
 	f.expectHeld(false, hall, "bob")
 
 	want[any](f, 200, "PATCH", "/groups/Juniors", `{"members":{"set":["bob"]}}`)
-	want[any](f, 200, "DELETE", "/groups/Desk", "")
+	f.removeAsPool("/groups", "Desk")
 	hold := want[objects.Hold](f, 200, "PUT", "/holds/H", fmt.Sprintf(`{"reason":"r","user_uri":[%q]}`, set.UserURI[0]))
 	f.same("members", fmt.Sprint(hold.Members), "[sip:alice@contoso.test sip:bob@contoso.test]")
 	if len(hold.Notes) != 1 || !strings.Contains(hold.Notes[0], "was removed") {

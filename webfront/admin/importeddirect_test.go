@@ -55,7 +55,7 @@ func TestImportedDirectMessagesAreConversations(t *testing.T) {
 	f.rename(channel, "Direct: by name only")
 	f.expectHeld(false, joined, "dave")
 	want[objects.Room](f, 200, "PATCH", "/rooms/"+string(joined), `{"members":{"add":["alice"]}}`)
-	want[any](f, 200, "DELETE", "/users/alice", "")
+	f.removeAsPool("/users", "alice")
 
 	f.expectHeld(true, renamed, "bob")
 	f.expectHeld(true, withLeaver, "carol")

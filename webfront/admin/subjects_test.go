@@ -31,6 +31,28 @@ func (s *supervised) cover(path, field string, names ...string) {
 	s.succeeds("PUT", path, "{"+body+"}")
 }
 
+// removeAsPool removes an object that a safeguard names, as a directory sync can, and administrators could in 0.7.
+func (f *fixture) removeAsPool(collection, name string) {
+	f.t.Helper()
+	var command chat.Command
+	switch state := f.pool.State(); collection {
+	case "/users":
+		command = &chat.RemoveUser{User: deviceOf(name).By}
+	case "/groups":
+		command = &chat.RemoveGroup{ID: state.Directory().GroupByName(name).ID}
+	case "/units":
+		for unit := range state.Directory().Units() {
+			if "OU="+unit.Info.Name == name {
+				command = &chat.RemoveUnit{ID: unit.ID}
+			}
+		}
+	case "/categories":
+		category, _ := state.CategoryByName(name)
+		command = &chat.RemoveCategory{ID: category.ID}
+	}
+	f.pool.Must(f.t, chat.Origin{By: "admin:root", Node: "n1"}.AsPool(), command)
+}
+
 func (f *fixture) wantSubjectProblems(phrases ...string) {
 	f.t.Helper()
 	got := want[adminapi.ComplianceOverview](f, 200, "GET", "/compliance-overview", "").SubjectProblems
@@ -78,16 +100,28 @@ func TestRemovedSubjectIsNamedUntilItIsReplaced(t *testing.T) {
 					t.Errorf("the health check warns: %t", got)
 				}
 			}
+			remove := func() {
+				t.Helper()
+				path := c.collection + "/" + c.identity
+				if c.subject == room {
+					s.succeeds("DELETE", path, "")
+					return
+				}
+				if p := s.refused(409, chat.CodeConflict, "DELETE", path, ""); !strings.Contains(p.Detail, "Secret") {
+					t.Errorf("the refusal does not name its cause: %+v", p)
+				}
+				s.removeAsPool(c.collection, c.identity)
+			}
 			s.succeeds("POST", c.collection, c.body)
 			s.cover(c.path, c.field, c.name, c.other)
 			check()
-			s.succeeds("DELETE", c.collection+"/"+c.identity, "")
+			remove()
 			check(c.mend)
 			s.succeeds("POST", c.collection, c.body)
 			check(c.mend)
 			s.cover(c.path, c.field, c.name, c.other)
 			check()
-			s.succeeds("DELETE", c.collection+"/"+c.identity, "")
+			remove()
 			s.succeeds("DELETE", c.path, "")
 			s.wantSubjectProblems()
 		})
@@ -99,13 +133,13 @@ func TestLeaverIsAProblemOnlyIfNobodyIsLeft(t *testing.T) {
 	s.cover(secretHold, "user_uri", "bob")
 	s.cover(secretPolicy, "user", "alice", "bob")
 	s.cover(secretSupervision, "user", "alice", "bob")
-	s.succeeds("DELETE", "/users/bob", "")
+	s.removeAsPool("/users", "bob")
 	s.wantSubjectProblems()
 	s.wantNotes(secretHold)
 	s.wantNotes(secretPolicy, "no account for bob@")
 	s.wantNotes(secretSupervision, "no account for bob@")
 
-	s.succeeds("DELETE", "/users/alice", "")
+	s.removeAsPool("/users", "alice")
 	s.wantSubjectProblems(`policy "Secret": it covers nobody`, `"Desk": it covers nobody`, `"Secret": it covers nobody`)
 	if subjects.AnyRemoved(s.pool.State()) {
 		t.Error("the health check tells operators that the leaver was supervised")
@@ -117,7 +151,7 @@ func TestLeaverReturnsUnderAnotherAddress(t *testing.T) {
 	s.cover(secretSupervision, "user", "alice", "bob")
 	bob, _ := s.pool.State().User(deviceOf("bob").By)
 	bob.Info.ID = s.pool.State().People().ID(bob.URI)
-	s.succeeds("DELETE", "/users/bob", "")
+	s.removeAsPool("/users", "bob")
 	root := chat.Origin{By: "admin:root", Node: "n1"}.AsPool()
 	s.pool.Must(t, root, &chat.CreateUser{User: deviceOf("robert").By, Info: bob.Info})
 	s.wantSubjectProblems("bob@contoso.test was made again as robert@")
@@ -134,7 +168,7 @@ func TestMendedSupervisionCoversItsNewGroupAtOnce(t *testing.T) {
 		if !slices.Contains(s.pool.State().SupervisionsOf(deviceOf(member).By), 2) {
 			t.Errorf("%s is not supervised", member)
 		}
-		s.succeeds("DELETE", "/groups/Old", "")
+		s.removeAsPool("/groups", "Old")
 	}
 }
 
@@ -155,7 +189,7 @@ func TestHoldOnARemovedCategory(t *testing.T) {
 	const path = "/holds/Secret$HOME"
 	s.succeeds("POST", "/categories", `{"name":"Old"}`)
 	old := want[objects.Hold](s.fixture, 200, "PUT", path, `{"categories":["Old"]}`).Categories[0]
-	s.succeeds("DELETE", "/categories/Old", "")
+	s.removeAsPool("/categories", "Old")
 	s.cover(path, "categories", string(old), "General") // it may still keep messages of rooms that have moved
 	s.wantNotes(path, "`parley hold set NAME --category LIST`")
 	for role, sees := range map[string]bool{"auditor": true, "operator": false} {
@@ -163,5 +197,26 @@ func TestHoldOnARemovedCategory(t *testing.T) {
 		if strings.Contains(fmt.Sprint(found), "Secret") != sees {
 			t.Errorf("an %s gets %+v", role, found)
 		}
+	}
+}
+
+func TestProtectedAccountIsNotRemoved(t *testing.T) {
+	var toHelpDesk []string
+	fields := map[string]string{secretHold: "user_uri", secretPolicy: "user", secretSupervision: "user"}
+	for path, field := range fields {
+		s := newSupervised(t)
+		s.cover(path, field, "bob")
+		helpDesk := as(s.issue("desk", "user-administrator"))
+		if p := s.refused(409, chat.CodeConflict, "DELETE", "/users/bob", ""); !strings.Contains(p.Detail, "Secret") {
+			t.Errorf("%s: an administrator gets %+v", path, p)
+		}
+		refusal := s.refused(409, chat.CodeConflict, "DELETE", "/users/bob", "", helpDesk...)
+		toHelpDesk = append(toHelpDesk, refusal.Detail)
+		s.succeeds("PATCH", "/users/bob", `{"enable_persistent_chat":false}`, helpDesk...)
+		s.succeeds("DELETE", path, "")
+		s.succeeds("DELETE", "/users/bob", "", helpDesk...)
+	}
+	if len(slices.Compact(slices.Clone(toHelpDesk))) != 1 || strings.Contains(toHelpDesk[0], "Secret") {
+		t.Errorf("the help desk learns the cause: %q", toHelpDesk)
 	}
 }

@@ -13,7 +13,7 @@ func TestBlindSpotsInTheConsole(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
 	p.verb(t, "admin", "set", "carol@contoso.test", "--roles-add", "compliance-officer")
-	p.verb(t, "group", "new", "Floor", "--members-add", "dave")
+	p.verb(t, "group", "new", "Floor")
 	b := openConsole(t, p, "Carol")
 	b.visit("#/supervisions/new")
 	b.enter(labelled("//main", "Name"), "Desk")
@@ -32,16 +32,13 @@ func TestBlindSpotsInTheConsole(t *testing.T) {
 	p.setContentPolicy(t, "Returns", "flag", "guarantee*", warningNotice)
 	p.verb(t, "content-policy", "set", "Returns", "--user", "group:Floor")
 	p.verb(t, "supervision", "set", "Desk", "--user", "group:Floor")
-	p.verb(t, "hold", "set", "Case", "--user", "group:Floor")
 	p.verb(t, "wall", "new", "Deals", "--between", "domain:a.test", "--and", "domain:b.test")
-	p.verb(t, "group", "rm", "Floor", "--force")
 	for _, page := range []struct{ path, title, command string }{
 		{"supervisions/supervision/Desk", "Desk", "supervision set"},
 		{"content-policies/policy/Returns", "Returns", "content-policy set"},
-		{"holds/hold/Case", "Case", "hold set"},
 		{"walls/wall/Deals", "Deals", "wall rm"},
 		{"compliance", "Compliance overview", "content-policy set"},
-		{"overview", "Overview", "hold set"},
+		{"overview", "Overview", "content-policy set"},
 	} {
 		b.visit("#/" + page.path)
 		b.find(`//main[.//h1[.="` + page.title + `"]][contains(., "parley ` + page.command + `")]`)

@@ -198,7 +198,7 @@ store_supervision_of_06() {
 	local file
 	p group new Dissolved --members-add xena
 	p supervision set Files --user group:Dissolved --sample 1% --files
-	p group rm Dissolved --force
+	p group rm Dissolved --force # from 0.8 on, only a directory sync can do this
 	p supervision set Files --user xena --force # this applies at once, because the group is gone
 	sign_in xena
 	file=$(web POST "/chat/v1/rooms/$lobby/files/0123456789abcde0?name=offer.txt&size=5" -d offer | jq -c .file)

@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
+	"parley/projections/chat/roles"
 )
 
 // CreateUser creates an account.
@@ -133,7 +134,8 @@ func (d Decider) follow(what string, p *plan.Plan, r rules.Result) (rules.Decisi
 // unnamed refuses to remove a group or unit that is in use: a denied group must not be admitted because it is gone.
 //
 // Rule D7: Objects in use cannot be removed: a unit that contains accounts, groups or units; a group or unit that a
-// category names or that has a policy; a side of an information barrier.
+// category names or that has a policy; a side of an information barrier. An administrator also cannot remove an
+// account, group, unit or category that an active legal hold, content policy or supervision names.
 func (d Decider) unnamed(what string, removals []event.Event) (err error) {
 	gone := map[directory.Ref]event.Principal{}
 	for _, e := range removals {
@@ -149,8 +151,11 @@ func (d Decider) unnamed(what string, removals []event.Event) (err error) {
 			continue
 		}
 		for _, w := range d.State.WallsNaming(p) {
-			return state.Faulty(what, plan.Refuse(plan.Conflict, "D7", p,
-				"%s is a side of information barrier %q; remove the barrier first", d.State.Called(p), w.Info.Name))
+			cause := fmt.Sprintf("is a side of information barrier %q; remove the barrier first", w.Info.Name)
+			return d.RefuseInUse(what, p, d.State.Called(p), cause, roles.WallRead)
+		}
+		if err := d.CheckPrincipalUnprotected(what, p); err != nil {
+			return err
 		}
 		if scope := d.State.Book.Granted(p); scope != "" && directory.IsCollective(p) {
 			return state.Faulty(what, plan.Refuse(plan.Conflict, "D7", p,

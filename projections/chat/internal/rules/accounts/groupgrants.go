@@ -15,6 +15,9 @@ import (
 // end of those whom it moves under a policy that forbids chat. It compares the states before and after, so the
 // command does not matter. Its cost grows with the people who move.
 func (d Decider) WithGroupGrants(out rules.Decision) (rules.Decision, error) {
+	if err := d.keepsPoliciesOfClaims(out.Events); err != nil {
+		return rules.Decision{}, err
+	}
 	moved := d.movedByDirectory(out.Events)
 	if len(moved) == 0 && !slices.ContainsFunc(out.Events, grantsToGroups) {
 		return out, nil
@@ -109,4 +112,56 @@ func (d Decider) keepsPoliciesOfAdmins(next *state.State, renamed map[event.Prin
 		}
 	}
 	return nil
+}
+
+// keepsPoliciesOfClaims is keepsPoliciesOfAdmins for the groups that administrators get at their next single sign-on.
+// The pool does not know who has a claim value before then, so it assumes that an administrator has each.
+func (d Decider) keepsPoliciesOfClaims(events []event.Draft) error {
+	mayMatter := slices.ContainsFunc(events, grantsToGroups) ||
+		d.State.Book.HasGroupGrants() && slices.ContainsFunc(events, changesGroup)
+	if !mayMatter || !rules.LacksRight(&d.Origin, roles.AdminChange) {
+		return nil
+	}
+	next, err := d.stateAfter(d.State, events)
+	if err != nil {
+		return err
+	}
+	before, after := policiesOfClaims(d.State), policiesOfClaims(next)
+	allowedByDefault := next.Book.ChooseIn("", nil).Allows()
+	for _, s := range []*state.State{next, d.State} {
+		for group := range s.MappedGroups() {
+			value := group.Info.ClaimValue
+			allowed, wasDecided := before[value]
+			allows, isDecided := after[value]
+			getsBan := isDecided && !allows && (allowed || !wasDecided)
+			losesPermission := allowed && !isDecided && !allowedByDefault
+			if getsBan || losesPermission {
+				return refusal.Refuse(refusal.CodeForbidden, "%s may not forbid chat to people with the claim value "+
+					"%q, because they can be administrators: %s", d.By, value, roles.Needs(roles.AdminChange)).
+					Breaks(state.RuleRole, event.GroupPrincipal(group.ID))
+			}
+		}
+	}
+	return nil
+}
+
+func changesGroup(draft event.Draft) bool {
+	switch draft.Event.(type) {
+	case *event.GroupCreated, *event.GroupChanged, *event.GroupRemoved:
+		return true
+	}
+	return false
+}
+
+// policiesOfClaims returns for each claim value whose groups have a policy whether these groups allow chat.
+func policiesOfClaims(s *state.State) map[string]bool {
+	allows := map[string]bool{}
+	for group := range s.MappedGroups() {
+		ref, _ := s.Dir.Find(event.GroupPrincipal(group.ID))
+		if choice := s.Book.ChooseIn("", s.Dir.Above(ref)); choice.Grantee != "" {
+			others, isDecided := allows[group.Info.ClaimValue]
+			allows[group.Info.ClaimValue] = choice.Allows() && (others || !isDecided)
+		}
+	}
+	return allows
 }

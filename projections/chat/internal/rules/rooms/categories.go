@@ -116,5 +116,8 @@ func (d Decider) RemoveCategory(c *RemoveCategory) (rules.Decision, error) {
 	if id, has := d.State.RoomIn(c.ID); has {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove category %q: it still has rooms, for example %q; remove or move them first", g.Info.Name, d.State.RoomTable.Get(id).Info.Name)
 	}
+	if err := d.CheckCategoryUnprotected(c.ID, g.Info.Name); err != nil {
+		return rules.Decision{}, err
+	}
 	return d.One("", &event.CategoryRemoved{Category: c.ID}, rules.Result{Category: c.ID})
 }
