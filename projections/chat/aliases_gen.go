@@ -117,6 +117,9 @@ const CodeInternal = refusal.CodeInternal
 // bad argument
 const CodeInvalid = refusal.CodeInvalid
 
+// an administrator must confirm the Effects
+const CodeNeedsForce = refusal.CodeNeedsForce
+
 // posts are blocked because an archive is behind
 const CodeNotArchived = refusal.CodeNotArchived
 

@@ -514,7 +514,7 @@ func TestApprovals(t *testing.T) {
 			o.must(o.ann, &RemoveUser{User: user("dan")})
 		},
 		"managers and imports do not go round it": func(o *office) {
-			o.refused(as("cat"), o.move("Chat", 1), CodeForbidden, RuleSecond, "")
+			o.refused(as("cat"), o.move("Chat", 1), CodeForbidden, RuleLoss, "")
 			u, _ := o.s.User(o.ben.By)
 			o.refused(o.ann, &ImportDirectory{Rows: []ImportRow{{Line: 1, Kind: "user", ID: string(o.s.state.PeopleTable.ID(u.URI)), Address: "eve@" + testDomain}}}, CodeForbidden, RuleSecond, "")
 		},
@@ -535,7 +535,7 @@ func TestManagerIsNotToldOfAHold(t *testing.T) {
 	o.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Categories: []event.CategoryID{o.cat}}})
 	move := o.move("Chat", 100)
 	_, err := Decide(o.s, Request{Origin: as("cat"), Command: move}, o.env())
-	if err == nil || AsRefusal(err).Rule != RuleSecond || strings.Contains(err.Error(), "hold") {
+	if err == nil || AsRefusal(err).Rule != RuleLoss || strings.Contains(err.Error(), "hold") {
 		t.Errorf("the manager gets %v", err)
 	}
 }

@@ -10,8 +10,3 @@ import (
 func CompareCoverage(before, after *State, now event.Time, named bool) []CoverageLoss {
 	return coverage.CompareCoverage(&before.state, &after.state, now, named)
 }
-
-// MovedToLessCoverage reports whether a room has moved between two states to a category that protects it less.
-func MovedToLessCoverage(before, after *State, room event.RoomID) bool {
-	return coverage.MovedToLessCoverage(&before.state, &after.state, room)
-}

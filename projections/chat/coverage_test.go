@@ -327,7 +327,7 @@ var coverageChanges = []struct {
 	}},
 }
 
-// Each loss needs an approval where they are on, warns where they are off, and is found by the comparison for imports.
+// Each loss needs an approval where they are on, and force where they are off. The comparison for imports finds it.
 func TestCoverage(t *testing.T) {
 	for _, c := range slices.Concat(coverageChanges, oversightChanges) {
 		t.Run(c.name, func(t *testing.T) {
@@ -347,7 +347,16 @@ func TestCoverage(t *testing.T) {
 			}
 			check("approvals on", would.Needs)
 			o.must(admin, &SetApprovals{})
-			before := o.s.Clone()
+			before, unforced := o.s.Clone(), o.ann
+			unforced.Unforced = true
+			refused, err := Decide(o.s, Request{Origin: unforced, Command: command}, o.env())
+			if err != nil {
+				check("without force", AsRefusal(err).Effects)
+			}
+			named := namesItsLoss(command) || strings.Contains(fmt.Sprintf("%T", command), "RemoveCategory")
+			if (err == nil) != (c.says == "" || named) || err != nil && len(refused.Events) > 0 {
+				t.Errorf("without force: %v, and %d events", err, len(refused.Events))
+			}
 			check("approvals off", o.must(o.ann, command).Result.Lowered)
 			check("two states", CertainLosses(CompareCoverage(before, o.s, o.now, true)))
 		})

@@ -3,13 +3,11 @@ package chat
 import (
 	"errors"
 
-	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/rules/content"
-	"parley/projections/chat/internal/rules/guests"
 	"parley/projections/chat/internal/rules/rooms"
 	"parley/projections/chat/internal/rules/walls"
 	"parley/projections/chat/internal/state"
@@ -102,38 +100,7 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if d.Complete {
 		return accounts.Decider(d).WithReason(out)
 	}
-	if change, ok := r.Command.(*ChangeUser); ok {
-		if err := guests.Decider(d).CheckReturn(change.User, &change.Info); err != nil {
-			return Decision{}, err
-		}
-	}
-	if _, checked := r.Command.(*chatcmd.AdmitGuest); !checked {
-		if out, err = guests.Decider(d).WithGuests(out); err != nil {
-			return out, err
-		}
-	}
-	if out, err = accounts.Decider(d).WithGroupGrants(out); err != nil {
-		return out, err
-	}
-	if out, err = accounts.Decider(d).WithEndings(out); err != nil {
-		return out, err
-	}
-	if err := accounts.Decider(d).KeepsAnAdministrator(out.Events); err != nil {
-		return Decision{}, err
-	}
-	if out, err = walls.Decider(d).WithWalls(out, r.Command); err != nil {
-		return out, err
-	}
-	if out, err = guests.Decider(d).WithEndedGuests(out); err != nil {
-		return out, err
-	}
-	if in, ok := r.Command.(*SignIn); ok && in.Groups.Present { // what would need an approval is left waiting
-		return out, nil
-	}
-	if out, err = d.withSecond(out); err != nil {
-		return out, err
-	}
-	return accounts.Decider(d).WithReason(out)
+	return d.guarded(r.Command, out)
 }
 
 // hideCommandIDs gives the events of a decision their stored command id, and has them salted and concealed if the

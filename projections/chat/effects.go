@@ -17,7 +17,22 @@ import (
 )
 
 // This file finds the effects of a decision. It goes by the events, so it does not matter which command leads to them.
-// Package effect says which effects need an approval or a fresh sign-in.
+// Package effect says which effects need an approval, a confirmation or a fresh sign-in.
+
+// withEffects adds its effects to a decision, if any guard can need them. What the pool does by itself never waits.
+func (d decider) withEffects(out Decision) (_ Decision, err error) {
+	if d.IsPool() || !d.hasApprovals() && !d.Trusted && !d.Stale {
+		return out, nil
+	}
+	if out.Effects, err = d.effectsOf(out.Events); err != nil {
+		return Decision{}, err
+	}
+	out.Losses = selectEffects(out.Effects, lowersCoverage)
+	if !d.hasApprovals() {
+		out.Result.Lowered = CertainLosses(selectEffects(out.Effects, isLoss))
+	}
+	return out, nil
+}
 
 // effectsOf returns the effects of single events in their order, and then the coverage that they lose together.
 func (d decider) effectsOf(events []event.Draft) (effects []effect.Effect, err error) {
@@ -81,7 +96,7 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 		edit.Categories = []event.CategoryID{v.Info.Category}
 		return edit
 	case *event.CategoryChanged:
-		return d.categoryChange(v)
+		return categoryChange(v.Category, &d.State.CategoryTable.Get(v.Category).Info, &v.Info)
 	case *event.PoolResumed:
 		return resumption(v)
 	case *event.HoldSet:
@@ -171,14 +186,14 @@ func firstIDs(list []event.MessageRef) string {
 	return "id " + strings.Join(ids, ", ")
 }
 
-func (d decider) categoryChange(v *event.CategoryChanged) effect.Effect {
-	was, is := d.State.CategoryTable.Get(v.Category).Info.RetentionDays, v.Info.RetentionDays
+func categoryChange(id event.CategoryID, before, after *event.CategoryInfo) effect.Effect {
+	was, is := before.RetentionDays, after.RetentionDays
 	if !coverage.Sooner(is, was) {
-		return effect.On(effect.Edit, effect.Category, v.Category)
+		return effect.On(effect.Edit, effect.Category, id)
 	}
-	return effect.On(effect.ShortenRetention, effect.Category, v.Category, is, was).
+	return effect.On(effect.ShortenRetention, effect.Category, id, is, was).
 		Described("let category %q keep messages %s instead of %s, and erase older ones",
-			v.Info.Name, coverage.KeptFor(is), coverage.KeptFor(was))
+			after.Name, coverage.KeptFor(is), coverage.KeptFor(was))
 }
 
 // resumption returns the effect of resuming, which confirms that the clock is right and that no legal hold is lost.

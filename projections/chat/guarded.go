@@ -5,28 +5,18 @@ import (
 
 	"parley/internal/rules/effect"
 	"parley/log/event"
-	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/roles"
 )
 
-// withSecond adds its effects to a decision, and refuses one that needs a second administrator. Where approvals are
-// off, it warns administrators of less coverage. What the pool does by itself needs no approval.
+func (d decider) hasApprovals() bool { return d.State.ApprovalRuleTable.Len() > 0 }
+
+// withSecond refuses a decision that needs a second administrator. What the pool does by itself needs no approval.
 //
 // Rule A2: If [four-eyes approval](../compliance/four-eyes.md) is on, [sensitive changes](../compliance/four-eyes.md)
 // need a reason, and a second person must approve exactly that request. The request can
 // [lapse](../compliance/four-eyes.md#when-a-request-lapses).
 func (d decider) withSecond(out Decision) (Decision, error) {
-	approvals := d.State.ApprovalRuleTable.Len() > 0
-	if d.IsPool() || !approvals && !d.Trusted && !d.Stale {
-		return out, nil
-	}
-	var err error
-	if out.Effects, err = d.effectsOf(out.Events); err != nil {
-		return Decision{}, err
-	}
-	out.Losses = selectEffects(out.Effects, lowersCoverage)
-	if !approvals {
-		out.Result.Lowered = CertainLosses(out.Losses)
+	if d.IsPool() || !d.hasApprovals() {
 		return out, nil
 	}
 	if err := d.leavesTwo(out.Events); err != nil {
@@ -35,11 +25,7 @@ func (d decider) withSecond(out Decision) (Decision, error) {
 	guarded := selectEffects(out.Effects, effect.Effect.NeedsApproval)
 	out.Needs = wordsOf(guarded)
 	if len(out.Needs) > 0 && !d.Env.Trial {
-		first := guarded[0]
-		if !d.Trusted && (first.Kind == effect.MoveRoom || first.Kind == effect.MoveRoomToExpire) {
-			first.What = "move the room to this category" // the reasons could reveal a legal hold
-		}
-		return Decision{}, refuseAlone(d.By, first)
+		return Decision{}, refuseAlone(d.By, guarded[0])
 	}
 	return out, nil
 }
@@ -86,14 +72,4 @@ func onlyThese(list []event.Principal) string {
 		return "none"
 	}
 	return "only " + string(list[0])
-}
-
-// JudgeImport compares the states before and after all commands of an import, each of which may look harmless. It
-// refuses a loss where approvals are on, and otherwise returns the warnings.
-func JudgeImport(by *Origin, before, after *State, now event.Time) (warnings []string, err error) {
-	losses := CompareCoverage(before, after, now, rules.SeesHolds(by))
-	if _, approvals := before.ApprovalRule(); approvals && len(losses) > 0 && !by.IsPool() {
-		return nil, refuseAlone(by.By, losses[0])
-	}
-	return CoverageWarnings(CertainLosses(losses)), nil
 }

@@ -67,8 +67,18 @@ func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*core.Options)) *
 	return &fixture{t: t, pool: p, api: api, prover: prover}
 }
 
-// do sends a request as administrator boss. body is JSON or empty.
+// do sends a request as administrator boss, who confirms any loss. body is JSON or empty.
 func (f *fixture) do(method, path, body string, header ...string) *httptest.ResponseRecorder {
+	f.t.Helper()
+	w := f.doUnforced(method, path, body, header...)
+	if !strings.Contains(w.Body.String(), `"code":"needs_force"`) {
+		return w
+	}
+	path, query, _ := strings.Cut(path, "?")
+	return f.doUnforced(method, path+"?force=true&"+query, body, header...)
+}
+
+func (f *fixture) doUnforced(method, path, body string, header ...string) *httptest.ResponseRecorder {
 	f.t.Helper()
 	r := httptest.NewRequest(method, adminapi.Prefix+path, strings.NewReader(body))
 	r.Header.Set("Authorization", "Bearer "+token)

@@ -133,7 +133,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 		Hidden:    a.hidden(a.Pool.State()),
 		Log:       a.Log, Index: a.Index, RecreateRemoved: r.URL.Query().Get("recreate_removed") == "true",
 		Submit: func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
-			return a.core.Persist(ctx, chat.Request{Origin: core.PartOrigin(o, step), Command: c})
+			return a.core.Persist(ctx, chat.Request{Origin: core.PartOrigin(o.Forced(), step), Command: c})
 		}}
 	res, err := importer.Import(r.Context(), file, target, core.AsksWhatIf(r), progress(out))
 	if guarded, ok := errors.AsType[*importer.NeedsApproval](err); ok && !core.AsksWhatIf(r) {
@@ -341,6 +341,7 @@ func (a *API) importRows(
 	if err := cmp.Or(<-checked, refusal); err != nil || out.WhatIf {
 		return out, err
 	}
+	o = o.Forced() // the steps are judged together
 	done = 0
 	for i, step := range steps {
 		res, err := a.core.Persist(r.Context(),

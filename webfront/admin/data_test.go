@@ -190,11 +190,12 @@ func TestRemovalWithoutLeader(t *testing.T) {
 		}
 		return nil
 	}
-	if w := f.do("POST", "/rooms/Lobby/messages/remove", `{"remove":true}`); !strings.Contains(w.Body.String(), "the removal stopped after 10000 of 10001 messages; repeat it") {
+	const stopped = "the removal stopped after 10000 of 10001 messages; repeat it"
+	if w := f.do("POST", "/rooms/Lobby"+rm, `{"all":true,"remove":true}`); !strings.Contains(w.Body.String(), stopped) {
 		t.Errorf("%s", w.Body)
 	}
 	refusal.Code = chat.CodeUnavailable
-	out := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"remove":true}`)
+	out := want[adminapi.MessagesRemoved](f, 200, "POST", "/rooms/Lobby/messages/remove", `{"all":true,"remove":true}`)
 	if out.Messages != 1 || failures != 3 {
 		t.Errorf("%+v after %d failures", out, failures)
 	}

@@ -43,7 +43,8 @@ func TestHolds(t *testing.T) {
 		}
 	}
 	one := `[{1 message 2 is kept by "case 1"}]`
-	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/messages/remove", `{}`), `[{2 message 2 is kept by "case 1"}]`)
+	named(f.refused(409, chat.CodeConflict, "POST", "/rooms/Lobby/messages/remove",
+		`{"all":true}`), `[{2 message 2 is kept by "case 1"}]`)
 	named(want[adminapi.Problem](f, 409, "POST", "/rooms/Lobby/messages/remove?what_if=true",
 		`{"user_uri":["bob"]}`), one)
 	until := fmt.Sprintf(`{"end_date":%q}`, f.pool.Now())

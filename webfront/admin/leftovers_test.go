@@ -14,7 +14,7 @@ func TestReplacementGoesWithItsMessages(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "one")
 	p.say("alice", "two")
-	p.takes(2, rm, `{"replace_message":"for both"}`)
+	p.takes(2, rm, `{"all":true,"replace_message":"for both"}`)
 	both := p.head()
 	p.takes(1, rm, `{"id":1,"remove":true}`)
 	p.erased()

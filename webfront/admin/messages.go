@@ -198,6 +198,9 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 		return chat.Refuse(chat.CodeInvalid, "end_date=%q is the time 0, which would mean no limit; give a later time",
 			c.EndDate)
 	}
+	if err := checkSelectors(c); err != nil {
+		return err
+	}
 	if core.AsksWhatIf(r) { // the answer, and a refusal too, tells which messages have some words
 		scope := core.FilterScope(s, sel.Query, room.ID)
 		scope.Messages, scope.MessageID = false, sel.OnlyID()
@@ -214,6 +217,20 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	x.template.Query.Text = "" // the words may be the secret that is to go
 	objects.Set(&x.template.Text, c.ReplaceMessage)
 	return x.run(w, r, sel, func() error { return x.answer(r.Context(), w) })
+}
+
+// checkSelectors refuses a removal that would take a whole room without saying so.
+func checkSelectors(c *adminapi.RemoveMessages) error {
+	selects := c.Filter != "" || c.StartDate != "" || c.EndDate != "" || len(c.UserURI)+len(c.IDs) > 0 || c.ID != nil
+	switch {
+	case selects && c.All:
+		return chat.Refuse(chat.CodeInvalid, "all cannot be used together with words, authors, dates or ids").
+			InField("all")
+	case !selects && !c.All:
+		return chat.Refuse(chat.CodeInvalid, "all is needed to take every message of the room, so nothing was "+
+			"changed. Otherwise select messages by words, authors, dates or ids").InField("all")
+	}
+	return nil
 }
 
 func (a *API) clearRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.ClearRoom) error {

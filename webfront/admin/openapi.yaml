@@ -5135,6 +5135,11 @@ components:
         detail:
           description: description in one line
           type: string
+        effects:
+          description: 'with needs_force: what the change would lose'
+          items:
+            type: string
+          type: array
         field:
           description: the wrong parameter or field, in some errors
           type: string
@@ -5380,6 +5385,9 @@ components:
       type: object
     RemoveMessages:
       properties:
+        all:
+          description: all messages of the room; needed if no other field selects any
+          type: boolean
         case_sensitive:
           type: boolean
         end_date:
@@ -7635,6 +7643,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -7811,6 +7824,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -7851,6 +7869,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -7910,6 +7933,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -7999,6 +8027,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -8046,6 +8079,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -8158,6 +8196,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -8194,6 +8237,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -8242,6 +8290,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -8312,6 +8365,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -8348,6 +8406,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -8562,6 +8625,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -8604,6 +8672,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -8640,6 +8713,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10080,6 +10158,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10127,6 +10210,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -10208,6 +10296,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10249,6 +10342,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10362,6 +10460,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10429,6 +10532,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -10494,6 +10602,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10575,6 +10688,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10615,6 +10733,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -10675,6 +10798,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -10740,6 +10868,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -10811,6 +10944,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -10938,6 +11076,11 @@ paths:
           name: recreate_removed
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -11002,6 +11145,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -11051,6 +11199,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -11109,6 +11262,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -11169,6 +11327,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -11203,6 +11366,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
       requestBody:
@@ -11240,6 +11408,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -11452,6 +11625,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -11493,6 +11671,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -11585,6 +11768,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -11645,6 +11833,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -11758,6 +11951,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -11833,6 +12031,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -11985,6 +12188,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12126,6 +12334,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12168,6 +12381,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12333,6 +12551,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -12383,6 +12606,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -12510,6 +12738,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12558,6 +12791,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -12640,6 +12878,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12723,6 +12966,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -12778,6 +13026,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -12813,6 +13066,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -12882,6 +13140,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -12970,6 +13233,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -13062,6 +13330,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -13116,6 +13389,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
       requestBody:
@@ -13415,6 +13693,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -13451,6 +13734,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -13479,6 +13767,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
       responses:
@@ -13511,6 +13804,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -13538,6 +13836,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
       responses:
@@ -13570,6 +13873,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -13600,6 +13908,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -13628,6 +13941,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
       requestBody:
@@ -14346,6 +14664,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -14388,6 +14711,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -14502,6 +14830,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -14609,6 +14942,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -14638,6 +14976,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -14696,6 +15039,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -14832,6 +15180,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -14861,6 +15214,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -15042,6 +15400,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15118,6 +15481,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -15147,6 +15515,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -15345,6 +15718,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15392,6 +15770,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -15473,6 +15856,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15514,6 +15902,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15630,6 +16023,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15678,6 +16076,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15720,6 +16123,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -15973,6 +16381,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16164,6 +16577,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16205,6 +16623,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16264,6 +16687,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16325,6 +16753,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16369,6 +16802,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16401,6 +16839,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16546,6 +16989,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16616,6 +17064,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16764,6 +17217,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16812,6 +17270,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -16878,6 +17341,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -16929,6 +17397,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -17073,6 +17546,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17121,6 +17599,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17203,6 +17686,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17245,6 +17733,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17287,6 +17780,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17323,6 +17821,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17369,6 +17872,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17411,6 +17919,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17446,6 +17959,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17488,6 +18006,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17531,6 +18054,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17650,6 +18178,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17698,6 +18231,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -17774,6 +18312,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -17816,6 +18359,11 @@ paths:
           name: reason
           schema:
             type: string
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:

@@ -102,13 +102,13 @@ func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	}
 	const remove = "/rooms/Lobby/messages/remove"
 	f.refused(400, chat.CodeInvalid, "POST", remove, `{"end_date":"1970-01-01T00:00:00Z"}`)
-	if got := want[adminapi.MessagesRemoved](f, 200, "POST", remove+"?reason=", `{"remove":true}`); got.Messages != 3 {
+	if got := want[adminapi.MessagesRemoved](f, 200, "POST", remove+"?reason=", `{"all":true}`); got.Messages != 3 {
 		t.Errorf("%d of 3 messages were left", got.Messages)
 	}
 }
 
-// Typed clients send the fields that they do not use.
-func TestRemovalTakesUnusedFields(t *testing.T) {
+// An empty selector may be a variable that is not set. Only next to ids can it do no harm.
+func TestRemovalSaysWhatItTakes(t *testing.T) {
 	const (
 		remove  = "/rooms/Lobby/messages/remove?what_if=true"
 		noDates = `"start_date":"","end_date":""`
@@ -121,13 +121,15 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		fields   string
 		messages int
 	}{
-		{`"filter":"bob","user_uri":[],` + noDates, 1},
-		{`"filter":"","user_uri":["bob"],` + noDates, 1},
-		{`"filter":null,"user_uri":["bob"],` + nulls, 1},
-		{`"filter":null,"user_uri":null,` + nulls, 3},
+		{`"all":true`, 3},
 		{`"id":2,"user_uri":[ ]`, 1},
 		{`"filter":"bob","match_clause":"","replace_message":null`, 1},
 
+		{`"hide":false`, refused},
+		{`"all":false`, refused},
+		{`"all":true,"filter":"bob"`, refused},
+		{`"filter":"","user_uri":["bob"],` + noDates, refused},
+		{`"filter":null,"user_uri":null,` + nulls, refused},
 		{`"filter":"hello","user_uri":[]`, refused},
 		{`"filter":"","user_uri":[],` + noDates, refused},
 		{`"filter":" ","user_uri":[],` + noDates, refused},
@@ -144,10 +146,6 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		var got adminapi.WhatIf
 		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != 200 || *got.Messages != c.messages {
 			t.Errorf("%s: %d %s, want %d messages", body, w.Code, w.Body, c.messages)
-		}
-		warned := strings.Contains(w.Header().Get(adminapi.WarningHeader), "all messages of the room")
-		if warned != (c.messages == 3) {
-			t.Errorf("%s warns %q", body, w.Header().Values(adminapi.WarningHeader))
 		}
 	}
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":1}`)

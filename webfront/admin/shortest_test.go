@@ -73,7 +73,7 @@ func TestShortestRetention(t *testing.T) {
 		want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Desk", `{"topic":"rates"}`)
 		topic := p.head()
 		p.keep(`"keep_at_least_days":0`)
-		p.refuses("POST", "/rooms/Desk"+rm, `{}`, `"H2"`, date, "--hide")
+		p.refuses("POST", "/rooms/Desk"+rm, `{"all":true}`, `"H2"`, date, "--hide")
 		p.refuses("POST", "/rooms/Desk/clear", p.upToNow(), `"H2"`, date)
 		p.refuses("DELETE", "/rooms/Desk", "", `"H2"`, date)
 		if warning := p.takes(1, "/clear", first); history &&
@@ -282,19 +282,18 @@ func TestHiddenMessagesCount(t *testing.T) {
 	p.shows("")
 }
 
-func TestShorterMaximumRetentionWarns(t *testing.T) {
+func TestOnlyThePreviewWarnsOfAShorterRetention(t *testing.T) {
 	p := newPlace(t, true)
 	want[any](p.fixture, 201, "POST", "/categories", `{"name":"Brief","allowed_members":{"set":["*"]}}`)
 	for _, step := range []struct{ path, body, warning string }{
-		{"/categories/Brief", `{"retention_days":7}`, "older than 7 days"},
+		{"/categories/Brief", `{"retention_days":7}`, "for 7 days instead of for ever"},
 		{"/categories/Brief", `{"description":"x"}`, ""},
 		{"/categories/Brief", `{"retention_days":30}`, ""},
-		{"/categories/Brief", `{"retention_days":1}`, "--retention 1 --what-if"},
-		{"/rooms/Desk", `{"category":"Brief"}`, "older than 1 day "},
+		{"/categories/Brief", `{"retention_days":1}`, "for 1 day instead of for 30 days"},
+		{"/rooms/Desk", `{"category":"Brief"}`, "kept for 1 day "},
 		{"/categories/Brief", `{"retention_days":0}`, ""},
 	} {
-		for _, query := range []string{"?what_if=true", ""} {
-			p.expectWarning("will be erased", step.warning, "PATCH", step.path+query, step.body)
-		}
+		p.expectWarning("lowers compliance", step.warning, "PATCH", step.path+"?what_if=true", step.body)
+		p.expectWarning("lowers compliance", "", "PATCH", step.path, step.body)
 	}
 }

@@ -30,7 +30,7 @@ func TestErasingNeedsFreshSignIn(t *testing.T) {
 		h.Advance(chat.FreshSignIn + time.Second)
 		alice.ask(r.method, consolePath+r.path+"?what_if=true", r.content, nil, 200)
 		alice.refusedBy(chat.RuleFreshSignIn, 403, r.method, consolePath+r.path, r.content)
-		alice.signIn("alice").ask(r.method, consolePath+r.path, r.content, nil, 200)
+		alice.signIn("alice").ask(r.method, consolePath+r.path+"?force=true", r.content, nil, 200)
 	}
 
 	// Other changes need none, and neither does a request for approval. Approving it does.

@@ -10,7 +10,6 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/view"
 )
 
 // Place is a category in which the user may create rooms.
@@ -84,13 +83,6 @@ func (c *call) roomDetails() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
-// changedRoom is the answer to the change of a room.
-type changedRoom struct {
-	view.Room
-	// LessCovered says that a move has lowered the room's compliance coverage. Legal holds do not count.
-	LessCovered bool `json:"less_covered,omitempty"`
-}
-
 // changeRoom changes a room. With a revision, a change by somebody else in the meantime is not overwritten (rule R13).
 func (c *call) changeRoom() error {
 	r, err := c.room()
@@ -121,6 +113,5 @@ func (c *call) changeRoom() error {
 	if err != nil {
 		return err
 	}
-	less := chat.MovedToLessCoverage(st, c.front.cfg.Pool.State(), r.ID)
-	return answer.JSON(c.w, http.StatusOK, changedRoom{Room: room, LessCovered: less})
+	return answer.JSON(c.w, http.StatusOK, room)
 }

@@ -8,9 +8,9 @@ import (
 	"parley/webfront/browser/view"
 )
 
-func TestManagerIsWarnedOfLessCoverage(t *testing.T) {
+func TestManagerCannotLowerCoverage(t *testing.T) {
 	h := newHouse(t)
-	for name, days := range map[string]uint64{"Books": 30, "Chatter": 0, "Held": 0, "Free": 0} {
+	for name, days := range map[string]uint64{"Books": 30, "Chatter": 0, "Held": 30, "Free": 30} {
 		info := event.CategoryInfo{Name: name, KeepDays: days, Allowed: []event.Principal{chat.Everyone},
 			Creators: []event.Principal{aliceURI}}
 		h.Must(t, root, &chat.CreateCategory{Info: info})
@@ -21,11 +21,10 @@ func TestManagerIsWarnedOfLessCoverage(t *testing.T) {
 	var made view.Room
 	create := body{"name": "Garden", "category": "Chatter", "managers": body{"set": []string{"alice"}}}
 	alice.ask("POST", "/rooms", create, &made, 200)
-	for _, category := range []string{"Books", "Chatter", "Held", "Free"} {
-		var moved changedRoom
-		alice.ask("PATCH", "/rooms/"+string(made.ID), body{"category": category}, &moved, 200)
-		if moved.Category != category || moved.LessCovered != (category == "Chatter") {
-			t.Errorf("after the move to %s: %+v", category, moved)
-		}
+	for _, move := range []struct {
+		category string
+		status   int
+	}{{"Books", 200}, {"Chatter", 403}, {"Held", 200}, {"Free", 403}} {
+		alice.ask("PATCH", "/rooms/"+string(made.ID), body{"category": move.category}, nil, move.status)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -21,6 +22,7 @@ import (
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // busyWithin is how long a request is repeated while the nodes are busy.
@@ -48,6 +50,7 @@ const maxProblem = 512 << 20
 // Client is a connection to the nodes of one pool.
 type Client struct {
 	warn  func(text string)
+	force func(effects []string) error
 	urls  []string // URLs of the nodes, in the order in which they are preferred
 	dir   string   // of the pool, if the nodes were found there
 	names []string // of all nodes in dir
@@ -186,7 +189,25 @@ func (c *Client) Download(ctx context.Context, r Request, w io.Writer) error {
 	})
 }
 
+// try sends a request, and again with force=true once its losses are confirmed. The parameter is never sent unasked,
+// because nodes of 0.7 refuse it.
 func (c *Client) try(ctx context.Context, h *http.Client, r Request, use func(*http.Response) error) error {
+	err := c.tryPatiently(ctx, h, r, use)
+	problem, refused := errors.AsType[*adminapi.Problem](err)
+	if !refused || problem.Code != string(chat.CodeNeedsForce) || c.force == nil {
+		return err
+	}
+	if err := c.force(problem.Effects); err != nil {
+		return err
+	}
+	query := url.Values{}
+	maps.Copy(query, r.Query)
+	query.Set("force", "true")
+	r.Query = query
+	return c.tryPatiently(ctx, h, r, use)
+}
+
+func (c *Client) tryPatiently(ctx context.Context, h *http.Client, r Request, use func(*http.Response) error) error {
 	if c.broken != nil {
 		return c.broken
 	}

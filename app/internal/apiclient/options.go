@@ -29,11 +29,15 @@ type Options struct {
 	Credentials string            // file with an admin token
 	Dir         string            // directory of a sandbox or of pool init
 	Purpose     string            // of the reads, for their records; may be empty
+
+	// Force gets the losses for which a node has refused a change. If it returns nil, the change is sent again with
+	// force=true. Without Force, the refusal is the result.
+	Force func(effects []string) error
 }
 
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
-	c := &Client{dir: o.Dir, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
+	c := &Client{dir: o.Dir, purpose: o.Purpose, warn: o.Warn, force: o.Force, before: map[string]string{}}
 	c.pace, c.memory = defaultPace, newMemory()
 	c.addresses, c.oneServer = map[string]string{}, o.Server != ""
 	caFile := ""

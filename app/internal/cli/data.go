@@ -249,7 +249,9 @@ func (a *app) dataImportCmd() *cobra.Command {
 }
 
 func (a *app) sayImported(res exportformat.Result) error {
-	a.Warn(res.Coverage...)
+	if res.DryRun {
+		a.Warn(res.Coverage...)
+	}
 	a.Warn(res.Duplicates...)
 	if a.JSON {
 		return a.Emit(res)

@@ -117,7 +117,7 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 	if d.a.JSON {
 		return d.a.Emit(res)
 	}
-	if res.Coverage != nil {
+	if res.Coverage != nil && res.WhatIf {
 		d.a.Warn(*res.Coverage...)
 	}
 	if res.Duplicates != nil {

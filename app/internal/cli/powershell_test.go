@@ -183,6 +183,14 @@ func TestPowerShellFilesRequestsThatCanBeApproved(t *testing.T) {
 	}
 }
 
+func TestPowerShellNeedsForceForALoss(t *testing.T) {
+	suite.Long(t)
+	needPrograms(t, "pwsh")
+	w := newWorkstation(t)
+	w.parley("category", "new", "Brief", "--retention", "30", "--allowed-members-add", "*")
+	w.run("testdata/powershell/losses.ps1")
+}
+
 func TestPowerShellGuards(t *testing.T) {
 	suite.Long(t)
 	needPrograms(t, "pwsh")

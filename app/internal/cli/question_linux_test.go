@@ -63,14 +63,15 @@ func TestQuestionBeforeErasingNamesTheCount(t *testing.T) {
 	}
 	pool.Advance(72 * time.Hour)
 	for _, step := range []struct{ line, answer, want string }{
-		{"message rm Lobby --remove", "n", "Remove or replace 2 messages of room Lobby, for good? [y/N] "},
+		{"message rm Lobby --remove --all", "n", "Remove or replace 2 messages of room Lobby, for good? [y/N] "},
 		{"message rm Lobby --hide --user bob", "n", "Hide 1 message of room Lobby"},
 		{"room clear Lobby --until 2100-01-01", "n", "Remove 2 messages of room Lobby"},
 		{"room rm Lobby", "n", "Remove room Lobby with 2 messages"},
-		{"category set General --retention 1", "", "messages older than 1 day will be erased"},
+		{"category set General --retention 1", "n", "for 1 day instead of for ever, and erase older ones"},
+		{"category set General --retention 1", "y", "accept this loss? [y/N] "},
 		{"category purge General", "n", "Purge 2 messages of category General"},
 		{"message rm Lobby --remove --user bob,nobody --request-id r1", "y", `"nobody@contoso.test" has no account`},
-		{"message rm Lobby --remove", "n", "Remove or replace 1 message of room Lobby"},
+		{"message rm Lobby --remove --all", "n", "Remove or replace 1 message of room Lobby"},
 	} {
 		var said strings.Builder
 		a := newApp(io.Discard, &said, "PARLEY_SERVER="+server.URL, "PARLEY_CREDENTIALS="+filepath.Join(dir, "token"))

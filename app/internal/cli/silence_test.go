@@ -71,6 +71,6 @@ func silence(t *testing.T, dir string, nodes []server.NodeLine) {
 	}
 	until(t, "posting comes back", func() bool { code, _ := talk(); return code == 0 })
 	parley(t, 1, "--dir", dir, "feed", "rm", "brittle", "--force") // the category names it
-	parley(t, 0, "--dir", dir, "category", "set", "General", "--archive-lag", "0s")
+	parley(t, 0, "--dir", dir, "category", "set", "General", "--archive-lag", "0s", "--force")
 	parley(t, 0, "--dir", dir, "feed", "rm", "brittle", "--force")
 }

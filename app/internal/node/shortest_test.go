@@ -71,7 +71,7 @@ func TestCanariesAreKept(t *testing.T) {
 	kept := []string{"unposted", "hidden", "file", "text", "last week"}
 	c.left("hidden", append(kept, "old", "old and hidden")...)
 
-	api("PATCH", "/categories/Trading", `{"keep_at_least_days":0}`, nil)
+	api("PATCH", "/categories/Trading?force=true", `{"keep_at_least_days":0}`, nil)
 	api("PATCH", "/rooms/Desk", `{"category":"Brief"}`, nil)
 	api("DELETE", "/categories/Trading", "", nil)
 	api("POST", "/categories/Brief/purge", "{}", nil)

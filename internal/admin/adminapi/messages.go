@@ -20,6 +20,7 @@ type MessageQuery struct {
 // RemoveMessages is the body of POST /rooms/{room}/messages/remove: Remove-CsPersistentChatMessage.
 type RemoveMessages struct {
 	MessageQuery
+	All            bool    `json:"all,omitempty" doc:"all messages of the room; needed if no other field selects any"`
 	Remove         bool    `json:"remove,omitempty" doc:"remove the messages instead of replacing them"`
 	ReplaceMessage *string `json:"replace_message,omitempty" doc:"replacement text; default: This message was replaced by the Persistent Chat administrator."`
 	Hide           bool    `json:"hide,omitempty" doc:"only hide the messages and their files from users: nothing is erased, so neither a legal hold nor a shortest retention refuses it"`

@@ -37,6 +37,8 @@ type Problem struct {
 	Cause   chat.Cause `json:"cause,omitempty" doc:"narrows the code, such as unknown_parameter or key_reused"`
 	Subject string     `json:"subject,omitempty" doc:"depends on the cause, such as the name of the parameter"`
 	Field   string     `json:"field,omitempty" doc:"the wrong parameter or field, in some errors"`
+
+	Effects []string `json:"effects,omitempty" doc:"with needs_force: what the change would lose"`
 }
 
 // ProblemRow says what is wrong with a row of an import.
@@ -81,6 +83,7 @@ var statuses = map[chat.Code]int{
 	chat.CodeUnsupported: http.StatusNotImplemented,
 	chat.CodeStaleEpoch:  http.StatusConflict,
 	chat.CodeNotArchived: http.StatusConflict,
+	chat.CodeNeedsForce:  http.StatusConflict,
 	chat.CodeUnavailable: http.StatusServiceUnavailable,
 	chat.CodeInternal:    http.StatusInternalServerError,
 	CodeCorrupt:          http.StatusInternalServerError,
@@ -119,7 +122,7 @@ func Of(err error) *Problem {
 	}
 	p := &Problem{Type: "about:blank", Title: http.StatusText(status), Status: status, Detail: ref.Text, Code: string(ref.Code),
 		Rule: ref.Rule, Principal: ref.Principal, Room: ref.Room, RetryAfter: ref.RetryAfter,
-		Cause: ref.Cause, Subject: ref.Subject, Field: ref.Field}
+		Cause: ref.Cause, Subject: ref.Subject, Field: ref.Field, Effects: ref.Effects}
 	for _, row := range ref.Rows {
 		p.Rows = append(p.Rows, ProblemRow{Line: row.Line, Error: row.Text, Rule: row.Rule})
 	}

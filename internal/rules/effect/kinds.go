@@ -91,6 +91,9 @@ const (
 	erases class = 1 << iota
 	opensAccount
 	lowersCoverage
+	needsForce
+
+	losesCover = lowersCoverage | needsForce
 )
 
 // condition says whether a safeguard applies to an effect.
@@ -125,7 +128,7 @@ var rules = map[Kind]rule{
 	ErasePerson:      {erases, always, always, erasing},
 	ClearProfile:     {erases, always, always, erasing},
 	PurgeExpired:     {erases, never, always, erasing}, // the pool would do it by itself
-	ShortenRetention: {erases, always, always, "a shorter retention"},
+	ShortenRetention: {erases | needsForce, always, always, "a shorter retention"},
 	ResumeDeletion:   {erases, always, always, "resuming automatic deletion"},
 
 	CreateAccount:     {opensAccount, never, never, ""},
@@ -152,24 +155,24 @@ var rules = map[Kind]rule{
 	RemapGroup:    {0, always, always, "changing what a claim value means"},
 	ChangeAuthors: {0, never, never, ""}, // under a legal hold, ChangeHeldAuthors comes with it
 
-	ReleaseHold:       {lowersCoverage, always, always, keepingLess},
-	NarrowHold:        {lowersCoverage, always, always, keepingLess},
-	LeaveHold:         {lowersCoverage, always, always, keepingLess},
-	ChangeHeldAuthors: {lowersCoverage, always, always, keepingLess},
-	NarrowArchive:     {lowersCoverage, always, always, keepingLess},
-	AlterFeed:         {lowersCoverage, always, always, keepingLess},
-	RemoveCategory:    {lowersCoverage, always, always, keepingLess},
-	LowerMinimum:      {lowersCoverage, always, always, keepingLess},
-	LoosenPostBlock:   {lowersCoverage, always, always, keepingLess},
-	MoveRoom:          {lowersCoverage, always, always, keepingLess},
-	MoveRoomToExpire:  {lowersCoverage | erases, always, always, "a shorter retention"},
-	WriteElsewhere:    {lowersCoverage, always, always, keepingLess},
-	LeaveSide:         {lowersCoverage, always, always, "taking somebody off a side of an information barrier"},
-	WeakenPolicy:      {lowersCoverage, always, always, checkingLess},
-	LeavePolicy:       {lowersCoverage, always, always, checkingLess},
-	WeakenSupervision: {lowersCoverage, always, always, checkingLess},
-	LeaveSupervision:  {lowersCoverage, always, always, checkingLess},
-	SeparateReviewers: {lowersCoverage, always, always, checkingLess},
+	ReleaseHold:       {losesCover, always, always, keepingLess},
+	NarrowHold:        {losesCover, always, always, keepingLess},
+	LeaveHold:         {losesCover, always, always, keepingLess},
+	ChangeHeldAuthors: {losesCover, always, always, keepingLess},
+	NarrowArchive:     {losesCover, always, always, keepingLess},
+	AlterFeed:         {lowersCoverage, always, always, keepingLess}, // it may be harmless
+	RemoveCategory:    {lowersCoverage, always, always, keepingLess}, // only its own command does it
+	LowerMinimum:      {losesCover, always, always, keepingLess},
+	LoosenPostBlock:   {losesCover, always, always, keepingLess},
+	MoveRoom:          {losesCover, always, always, keepingLess},
+	MoveRoomToExpire:  {losesCover | erases, always, always, "a shorter retention"},
+	WriteElsewhere:    {losesCover, always, always, keepingLess},
+	LeaveSide:         {losesCover, always, always, "taking somebody off a side of an information barrier"},
+	WeakenPolicy:      {losesCover, always, always, checkingLess},
+	LeavePolicy:       {losesCover, always, always, checkingLess},
+	WeakenSupervision: {losesCover, always, always, checkingLess},
+	LeaveSupervision:  {losesCover, always, always, checkingLess},
+	SeparateReviewers: {losesCover, always, always, checkingLess},
 
 	ConfirmClock:    {0, always, always, "confirming the clock"},
 	EndFileFeed:     {0, always, never, ""},
@@ -191,7 +194,7 @@ func (k Kind) rule() rule {
 	if r, known := rules[k]; known {
 		return r
 	}
-	return rule{approval: always, freshSignIn: always, noun: "this change"}
+	return rule{class: needsForce, approval: always, freshSignIn: always, noun: "this change"}
 }
 
 // Erases reports whether the kind erases what people wrote, at once or through a retention.
@@ -202,6 +205,9 @@ func (k Kind) OpensAccount() bool { return k.rule().class&opensAccount != 0 }
 
 // LowersCoverage reports whether the kind leaves messages less protected or less checked.
 func (k Kind) LowersCoverage() bool { return k.rule().class&lowersCoverage != 0 }
+
+// NeedsForce reports whether the kind is a loss that can be a side effect, so that an administrator must confirm it.
+func (k Kind) NeedsForce() bool { return k.rule().class&needsForce != 0 }
 
 // Noun names a kind that can need a fresh sign-in, as the subject of a sentence.
 func (k Kind) Noun() string { return k.rule().noun }

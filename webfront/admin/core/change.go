@@ -51,13 +51,14 @@ func (a *Server) Origin(r *http.Request, body []byte) (chat.Origin, error) {
 	if key == "" {
 		o = a.OriginOf(CallerOf(r), a.NewID())
 	}
+	o.Unforced = IsUnforced(r)
 	if ask, _ := r.Context().Value(AskedKey{}).(Asked); ask.Route.takesReason() {
 		o.Reason = strings.TrimSpace(q.Get(Reason.Name))
 	}
 	if key == "" {
 		return o, nil
 	}
-	for _, p := range []Param{WhatIf, AsObject, PoolParam} { // they do not change what is done
+	for _, p := range []Param{WhatIf, Force, AsObject, PoolParam} { // they do not change what is done
 		q.Del(p.Name)
 	}
 	o.Key = chat.NewKey([]string{"admin api", string(o.By), key}, string(o.ID[:]), q.Encode())
@@ -97,6 +98,11 @@ func WithBody[T any](a *Server, change func(http.ResponseWriter, *http.Request, 
 // AsksWhatIf reports whether a request wants only a preview.
 func AsksWhatIf(r *http.Request) bool { return r.URL.Query().Get(WhatIf.Name) == "true" }
 
+// IsUnforced reports whether the losses of a request must be refused. A preview only lists them.
+func IsUnforced(r *http.Request) bool {
+	return r.URL.Query().Get(Force.Name) != "true" && !AsksWhatIf(r)
+}
+
 // Submit decides a command (what_if=true) or commits it. done writes the answer after a commit.
 func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c chat.Command,
 	done func(chat.Outcome) error,
@@ -125,8 +131,6 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	warnOfUnencryptedAddIn(w, c)
 	warnOfUnappliedSettings(w, before, c)
 	warnOfDuplicates(w, before, c)
-	warnOfCoverage(w, res.Result.Lowered)
-	warnOfPurge(w, before, c)
 	warnOfUnreadFiles(w, before, c)
 	warnOfLastManager(w, before, req)
 	a.Confirmed(r.Context(), w, res.Offset)
@@ -176,7 +180,6 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		warnOfUnencryptedAddIn(w, req.Command)
 		warnOfUnappliedSettings(w, s, req.Command)
 		warnOfDuplicates(w, s, req.Command)
-		warnOfPurge(w, s, req.Command)
 		warnOfUnreadFiles(w, s, req.Command)
 		warnOfLastManager(w, s, req)
 		if _, words := req.Command.(*chat.EraseTexts); !words || len(reqs) == 1 { // they go with their removal

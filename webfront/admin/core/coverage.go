@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// warnOfCoverage says how a change lowers coverage.
+// warnOfCoverage says how a change would lower coverage.
 func warnOfCoverage(w http.ResponseWriter, losses []string) {
 	for _, text := range chat.CoverageWarnings(losses) {
 		AddWarning(w, text)

@@ -83,6 +83,9 @@ var (
 	Reason     = Param{Name: "reason", Doc: "why you do this, one line of at most 1024 bytes; the log records it with the change"}
 )
 
+// Force is the parameter of all changes that have a preview.
+var Force = Param{Name: "force", Kind: "boolean", Doc: "confirm the losses that the problem needs_force lists"}
+
 // DownloadID is the parameter of routes that answer with a zip file.
 var DownloadID = Param{Name: "download", Doc: "a new id of your choice, for GET /downloads/{download}"}
 
@@ -95,7 +98,7 @@ var KeepAlive = Param{Name: adminapi.KeepAliveParam, Kind: "boolean",
 var nodeParam = Param{Name: adminapi.NodeParam, Doc: "name of the node that shall answer, as behind a load balancer"}
 
 // Explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to
-// the changes that can erase messages or need an approval. It also adds the parameter of PerNode.
+// the changes that can erase messages or need an approval. It also adds Force, and the parameter of PerNode.
 func Explained(table []Route) []Route {
 	for i := range table {
 		if rt := &table[i]; rt.PerNode {
@@ -104,11 +107,18 @@ func Explained(table []Route) []Route {
 		switch rt := &table[i]; {
 		case rt.Recorded:
 			rt.Params = append(slices.Clip(rt.Params), Purpose)
-		case rt.takesReason() && !slices.ContainsFunc(rt.Params, func(p Param) bool { return p.Name == Reason.Name }):
+		case rt.takesReason() && !rt.hasParam(Reason):
 			rt.Params = append(slices.Clip(rt.Params), Reason)
+		}
+		if rt := &table[i]; rt.hasParam(WhatIf) && !rt.hasParam(Force) {
+			rt.Params = append(slices.Clip(rt.Params), Force)
 		}
 	}
 	return table
+}
+
+func (rt *Route) hasParam(wanted Param) bool {
+	return slices.ContainsFunc(rt.Params, func(p Param) bool { return p.Name == wanted.Name })
 }
 
 // takesReason reports whether a route has the reason in its query, and not in its body.

@@ -92,7 +92,7 @@ func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if rt.Removes() {
-		return checkEmptyFields(w, fields)
+		return checkEmptyFields(fields)
 	}
 	return nil
 }
@@ -115,15 +115,12 @@ func (rt *Route) checkRepeatedFields(w http.ResponseWriter, fields []field) erro
 }
 
 // checkEmptyFields refuses the body of a removal if an empty field may have widened it.
-func checkEmptyFields(w http.ResponseWriter, fields []field) error {
-	mayHaveUnused := namesMessages(fields) || isWholeForm(fields)
+func checkEmptyFields(fields []field) error {
+	mayHaveUnused := namesMessages(fields)
 	for _, f := range fields {
 		if isEmpty(f.value) && !slices.Contains(selectsNothing, f.key()) && (!mayHaveUnused || !f.looksUnused()) {
 			return refuseEmpty(f.name)
 		}
-	}
-	if isNullForm(fields) && !namesMessages(fields) {
-		w.Header().Add(adminapi.WarningHeader, "all selectors are null, which selects all messages of the room")
 	}
 	return nil
 }
@@ -133,33 +130,6 @@ func namesMessages(fields []field) bool {
 	return slices.ContainsFunc(fields, func(f field) bool {
 		return (f.key() == "id" || f.key() == "ids") && !isEmpty(f.value)
 	})
-}
-
-// formFields are the selectors of messages that many typed clients always send.
-var formFields = []string{"filter", "user_uri", "start_date", "end_date"}
-
-// isWholeForm reports whether a removal comes from a client that sends its unused selectors too. If none has a value,
-// the removal takes the whole room. Then all must be null.
-func isWholeForm(fields []field) bool {
-	hasValue := false
-	for _, name := range formFields {
-		i := slices.IndexFunc(fields, func(f field) bool { return f.key() == name })
-		if i < 0 {
-			return false
-		}
-		hasValue = hasValue || !isEmpty(fields[i].value)
-	}
-	return hasValue || isNullForm(fields)
-}
-
-// isNullForm reports whether all formFields are null, which typed clients send for a whole room.
-func isNullForm(fields []field) bool {
-	for _, name := range formFields {
-		if !slices.ContainsFunc(fields, func(f field) bool { return f.key() == name && string(f.value) == "null" }) {
-			return false
-		}
-	}
-	return true
 }
 
 type field struct {

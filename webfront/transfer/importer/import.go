@@ -463,11 +463,12 @@ func (p *pass) fold(c chat.Command) error {
 	return err
 }
 
-// Try decides a command on the caller's state, applies its events, and counts them.
+// Try decides a command on the caller's state, applies its events, and counts them. It leaves losses to
+// chat.JudgeImport.
 func Try(s *chat.State, o chat.Origin, c chat.Command, now event.Time, newID func() string) (events int, err error) {
 	at := max(now, s.At())
 	o.ID = event.CommandID{} // do not look for duplicates
-	d, err := chat.Decide(s, chat.Request{Origin: o, Command: c}, chat.Env{At: at, NewID: newID})
+	d, err := chat.Decide(s, chat.Request{Origin: o.Forced(), Command: c}, chat.Env{At: at, NewID: newID})
 	if err != nil {
 		return 0, err
 	}

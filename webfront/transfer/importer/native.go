@@ -281,7 +281,7 @@ func lostSafeguard(s *chat.State, from *chat.Category, room event.RoomID, to *ch
 func (p *pass) decide(s *chat.State, origin chat.Origin, c chat.Command) (chat.Decision, error) {
 	origin.ID = event.CommandID{} // do not look for duplicates
 	env := chat.Env{At: max(p.t.Now(), s.At()), NewID: p.t.NewID}
-	decision, err := chat.Decide(s, chat.Request{Origin: origin, Command: c}, env)
+	decision, err := chat.Decide(s, chat.Request{Origin: origin.Forced(), Command: c}, env)
 	if breach(err) != nil {
 		return decision, errBarrier
 	}

@@ -75,10 +75,10 @@ var recordedRoutes = []recordedRoute{
 	{route: "GET /rooms/{room}/past", variants: "at={then}"},
 	{route: "GET /rooms/{room}/readers", variants: "id=1 file={file}" + byPage + byPeriod},
 	{route: "PUT /content-policies/{policy}", base: "what_if=true&since={began}", messages: true,
-		variants: "what_if=true since={then} reason=trial",
+		variants: "what_if=true since={then} reason=trial force=true",
 		body:     `{"action":"flag","terms":["news"],"category":["{category}"]}`},
 	{route: "POST /walls", base: "what_if=true&since={began}", variants: "what_if=true since={then} result_size=1" +
-		" reason=trial", body: `{"name":"tried","between":"{group}","and":"domain:right.test"}`},
+		" reason=trial force=true", body: `{"name":"tried","between":"{group}","and":"domain:right.test"}`},
 	{route: "GET /supervisions/{supervision}/proof", variants: "since={began} until={tomorrow} earlier=1 cover=true"},
 	{route: "GET /walls", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}", variants: "brief=true list_size=1"},

@@ -59,7 +59,7 @@ var Cmdlets = []Cmdlet{
 	{Name: "Remove" + room, Command: "room rm", params: "Identity Instance Force", sets: identityOrInstance},
 	{Name: "Clear" + room, Command: "room clear", params: "Identity Instance EndDate", required: "EndDate",
 		sets: identityOrInstance, asks: true},
-	{Name: "Remove-CsPersistentChatMessage", Command: "message rm", required: "Remove",
+	{Name: "Remove-CsPersistentChatMessage", Command: "message rm", required: "Remove", run: "Remove-Messages",
 		synopsis: "Replace or remove messages of a room",
 		params:   "Identity Remove ReplaceMessage Filter MatchClause CaseSensitive StartDate EndDate UserUri",
 		sets:     []set{{"Replace", "ReplaceMessage"}, {"Remove", "Remove"}}},
@@ -70,10 +70,10 @@ var Cmdlets = []Cmdlet{
 		lacks: "The module has no SIP client. Run this test with `parley test message`."},
 
 	{Name: "New" + category, Command: "category new", returns: true,
-		params: "Name PersistentChatPoolFqdn Description EnableInvitations EnableFileUpload RemoveChatHistory"},
+		params: "Name PersistentChatPoolFqdn Description EnableInvitations EnableFileUpload RemoveChatHistory Force"},
 	{Name: "Set" + category, Command: "category set", sets: identityOrInstance, piped: "Identity",
 		params: "Identity Instance AllowedMembers DeniedMembers Creators ChatHistory FileUpload Invitations Name " +
-			"Description AsObject"},
+			"Description AsObject Force"},
 	{Name: "Get" + category, Command: "category get", params: "Identity PersistentChatPoolFqdn AsObject",
 		sets: poolOrIdentity, piped: "Identity"},
 	{Name: "Remove" + category, Command: "category rm", params: "Identity Instance", sets: identityOrInstance},
@@ -88,7 +88,8 @@ var Cmdlets = []Cmdlet{
 		piped: "Identity"},
 	{Name: "Remove" + addIn, Command: "addin rm", params: "Identity Instance Force", sets: identityOrInstance},
 
-	{Name: "New" + endpoint, Command: "endpoint new", params: "PersistentChatPoolFqdn SipAddress DisplayName PassThru"},
+	{Name: "New" + endpoint, Command: "endpoint new",
+		params: "PersistentChatPoolFqdn SipAddress DisplayName PassThru Force"},
 	{Name: "Get" + endpoint, Command: "endpoint get", piped: "Identity",
 		params: "Identity PersistentChatPoolFqdn Filter LdapFilter OU DomainController Credential ResultSize",
 		uses: map[string]use{
@@ -144,7 +145,7 @@ var Cmdlets = []Cmdlet{
 			"AsBytes":              handled("switch", "return the export as an array of bytes"),
 			"DisableExportedNodes": handled("switch", "disable the exported chat rooms when the export is complete")}},
 	{Name: "Import-CsPersistentChatData", Command: "data import", required: "DBInstance FileName ByteInput",
-		params: "DBInstance FileName ByteInput Report", piped: "ByteInput", run: "Import-Data",
+		params: "DBInstance FileName ByteInput Report Force", piped: "ByteInput", run: "Import-Data",
 		sets: []set{{"FileName", "FileName"}, {"ByteInput", "ByteInput"}},
 		uses: map[string]use{
 			"FileName":  handled("string", "a file in parley's format for exports"),

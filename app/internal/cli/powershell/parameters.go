@@ -51,7 +51,7 @@ var commonUses = map[string]use{
 }
 
 // force is the use of -Force if the command does not send it.
-var force = handled("switch", "do not ask for confirmation")
+var force = handled("switch", "do not ask for confirmation, and accept less compliance coverage")
 
 // limit has the pattern of the values that the server acts on. The server stores other values with a warning, which a
 // script would overlook, so the cmdlet refuses them.

@@ -29,7 +29,7 @@ import (
 // Client connects to the pool that the global flags name. Without any of them it uses the default sandbox, if there is one.
 func (a *Shell) Client() (*apiclient.Client, error) {
 	o := apiclient.Options{Server: a.Server, Credentials: a.Credentials, Dir: a.Dir, Purpose: a.Purpose,
-		Warn: func(text string) { a.Warn(text) }}
+		Warn: func(text string) { a.Warn(text) }, Force: a.confirmLosses}
 	if o.Server == "" && o.Dir == "" && a.ConfigFile != "" {
 		c, err := config.Load(config.Sources{File: a.ConfigFile, Environ: a.Environ})
 		if err != nil {
@@ -217,7 +217,7 @@ type ChangeFlags struct {
 // Add adds the flags to a command.
 func (f *ChangeFlags) Add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.WhatIf, "what-if", false, "show what would change, and change nothing")
-	cmd.Flags().BoolVar(&f.Force, "force", false, cmp.Or(f.ForceHelp, "skip any confirmation question; questions are only asked on a terminal"))
+	cmd.Flags().BoolVar(&f.Force, "force", false, cmp.Or(f.ForceHelp, verbs.ForceHelp))
 	cmd.Flags().StringVar(&f.Key, "request-id", "", "`ID` of the change: if the command is repeated with the same ID, the change is made only once; another change with that ID is refused")
 }
 
@@ -244,7 +244,21 @@ func (f *ChangeFlags) Request(method string, body any, path ...string) apiclient
 // Asks reports whether Confirm would ask. It does not ask a script, which cannot answer.
 func (a *Shell) Asks(f *ChangeFlags) bool { return !f.Force && !f.WhatIf && Terminal(a.Stdin) }
 
-// Confirm asks the user before data is lost.
+// confirmLosses lets the user confirm losses that the command does not name. A missing terminal does not mean yes.
+func (a *Shell) confirmLosses(effects []string) error {
+	if a.forced {
+		return nil
+	}
+	for _, what := range effects {
+		fmt.Fprintf(a.Stderr, "This would %s.\n", plain.Line(what))
+	}
+	if !Terminal(a.Stdin) {
+		return errors.New("nothing was changed; to accept this loss, repeat the command with --force")
+	}
+	return a.Confirm(&ChangeFlags{}, "Make the change, and accept this loss?")
+}
+
+// Confirm asks the user on a terminal before a command does what it is named for.
 func (a *Shell) Confirm(f *ChangeFlags, question string) error {
 	if !a.Asks(f) {
 		return nil

@@ -32,6 +32,8 @@ type Shell struct {
 	Purpose                              string
 	JSON, Quiet                          bool
 
+	forced bool // the command has --force
+
 	log *slog.Logger // takes warnings and hints while stderr is a log in JSON
 
 	sandboxWarning sync.Once
@@ -46,7 +48,10 @@ func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cob
 	root := commands()
 	typed := joinBooleans(args)
 	root.SetArgs(typed)
-	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error { return a.checkTyped(cmd, typed, args) }
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		a.forced, _ = cmd.Flags().GetBool("force") // false if the command has no such option
+		return a.checkTyped(cmd, typed, args)
+	}
 	cmd, err := root.ExecuteContextC(ctx)
 	if err != nil && !errors.As(err, new(SaidError)) {
 		line := strings.TrimPrefix(oneLine(err), "parley ") // which begins the line already

@@ -46,7 +46,7 @@ var (
 	listSize   = Option{Name: "list-size", Kind: Number, Value: "N", Max: 1<<31 - 1, Query: true, Both: true, Help: "show at most N entries of each list, such as that of members", Default: "all"}
 	asObject   = Option{Name: "as-object", Kind: Switch, Query: true, Help: "show principals with name, kind and distinguished name, not only their address"}
 	newName    = Option{Name: "name", Value: "NAME", Help: "new name"}
-	force      = Option{Name: "force", Kind: Switch, Help: "skip any confirmation question; questions are only asked on a terminal"}
+	force      = Option{Name: "force", Kind: Switch, Help: ForceHelp}
 )
 
 // Who describes what a list of principals accepts.
@@ -225,6 +225,7 @@ func messages() []Verb {
 			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true,
 			Question: "Remove or replace " + Count + " of room %s, for good?",
 			Options: slices.Concat([]Option{{Name: "remove", Kind: Switch, Help: "remove the messages without a replacement text"},
+				{Name: "all", Kind: Switch, Help: "take all messages of the room; needed if no option selects any"},
 				{Name: "hide", Kind: Switch,
 					Help: "only hide the messages and their files from users; auditors still get them. " +
 						"Neither a legal hold nor a minimum retention refuses this",

@@ -37,6 +37,9 @@ const (
 // Count stands in a question for the number of messages that a preview of the request finds, such as "3 messages".
 const Count = "{count}"
 
+// ForceHelp is the help of --force.
+const ForceHelp = "ask no question, and accept a shorter retention or less compliance coverage"
+
 // AfterWarnings begins a question before which the warnings of a preview are shown.
 const AfterWarnings = "{warnings}"
 

@@ -211,7 +211,7 @@ func TestVerbsAreTheAPI(t *testing.T) {
 			continue
 		}
 		for _, p := range d.Paths[path][method].Parameters {
-			if p.In == "query" && p.Name != "what_if" && !u.params[p.Name] {
+			if p.In == "query" && p.Name != "what_if" && p.Name != "force" && !u.params[p.Name] {
 				t.Errorf("%s: no verb gives the parameter %s", route, p.Name)
 			}
 		}

@@ -72,7 +72,8 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	_, _ = rand.Read(b) // never fails
 	p := &Pool{o: o, sandbox: o.Sandbox, name: "drill-" + hex.EncodeToString(b[:3]), password: hex.EncodeToString(b)}
 	var err error
-	if p.api, err = apiclient.New(apiclient.Options{Dir: o.Dir.Dir}); err != nil {
+	ownObjects := func([]string) error { return nil } // a drill changes nothing else
+	if p.api, err = apiclient.New(apiclient.Options{Dir: o.Dir.Dir, Force: ownObjects}); err != nil {
 		return nil, err
 	}
 	for _, n := range o.Dir.Nodes {

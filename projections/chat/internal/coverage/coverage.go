@@ -40,15 +40,6 @@ func CompareCoverage(before, after *state.State, now event.Time, named bool) []e
 	return newComparison(before, after, now, named).losses(&all)
 }
 
-// MovedToLessCoverage reports whether a room has moved between two states to a category that protects it less. It is
-// for managers, so it ignores legal holds.
-func MovedToLessCoverage(before, after *state.State, room event.RoomID) bool {
-	c := newComparison(before, after, after.At(), false)
-	c.hideHolds = true
-	c.compareRoom(room)
-	return len(c.found) > 0
-}
-
 // CoverageLoss is an effect that leaves messages less protected.
 type CoverageLoss = effect.Effect
 
@@ -160,7 +151,6 @@ type comparison struct {
 	before, after *coverages
 	now           event.Time
 	named         bool
-	hideHolds     bool // compareRoom ignores legal holds
 	found         []effect.Effect
 }
 
@@ -420,8 +410,7 @@ func looserBlock(was, is *event.CategoryInfo) string {
 	return ""
 }
 
-// compareRoom judges the move of a room to another category. Managers of rooms get these words, so holds and feeds
-// have no names.
+// compareRoom judges the move of a room to another category. Holds and feeds have no names in its words.
 func (c *comparison) compareRoom(id event.RoomID) {
 	old, now := c.before.RoomTable.Get(id), c.after.RoomTable.Get(id)
 	if old == nil || now == nil || old.Info.Category == now.Info.Category {
@@ -436,7 +425,7 @@ func (c *comparison) compareRoom(id event.RoomID) {
 		ways = append(ways, fmt.Sprintf("its messages are kept %s instead of %s", KeptFor(is.maxDays),
 			KeptFor(was.maxDays)))
 	}
-	if len(lost.holds) > 0 && !c.hideHolds {
+	if len(lost.holds) > 0 {
 		ways = append(ways, "it leaves a legal hold")
 	}
 	if len(lost.feeds) > 0 {

@@ -18,6 +18,7 @@ func (m *Refusal) Wire(c *wire.Coder) {
 	wire.Str(c, 8, &m.Cause)
 	wire.Str(c, 9, &m.Subject)
 	wire.Str(c, 10, &m.Field)
+	wire.Strs(c, 11, &m.Effects)
 }
 
 func (m *RowFault) code(c *wire.Coder) {

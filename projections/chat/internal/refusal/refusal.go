@@ -26,6 +26,7 @@ const (
 	CodeUnsupported Code = "unsupported"  // unknown command
 	CodeStaleEpoch  Code = "stale_epoch"  // the node no longer owns the feed
 	CodeNotArchived Code = "not_archived" // posts are blocked because an archive is behind
+	CodeNeedsForce  Code = "needs_force"  // an administrator must confirm the Effects
 	CodeTooFast     Code = "too_fast"     // the user is over a rate: try again after RetryAfter
 	CodeUnavailable Code = "unavailable"  // no leader, or outcome unknown: try again
 	CodeInternal    Code = "internal"     // a bug of the server; trying again does not help
@@ -72,7 +73,7 @@ var Classes = map[Code]error{
 	CodeInvalid: ErrInvalid, CodeForbidden: ErrForbidden, CodeNotFound: ErrNotFound, CodeDisabled: ErrDisabled,
 	CodeConflict: ErrConflict, CodeNotJoined: ErrNotJoined, CodeTooLarge: ErrTooLarge, CodeUnsupported: ErrUnsupported,
 	CodeStaleEpoch: ErrStaleEpoch, CodeNotArchived: ErrNotArchived, CodeUnavailable: ErrUnavailable, CodeInternal: ErrInternal,
-	CodeTooFast: ErrTooFast,
+	CodeTooFast: ErrTooFast, CodeNeedsForce: ErrConflict,
 }
 
 // Refusal says why a command, or one room of a batch, was refused. It travels between nodes.
@@ -93,6 +94,8 @@ type Refusal struct {
 	Subject string `wire:"9"` // depends on the cause
 
 	Field string `wire:"10"` // the wrong parameter or field, as the APIs call it; it may be empty
+
+	Effects []string `wire:"11"` // with CodeNeedsForce: what would be lost, in words that follow "it would"
 }
 
 // InField names the parameter or field that is wrong.

@@ -32,6 +32,6 @@ type Result struct {
 	AddIn     event.AddInID     `wire:"14"`
 	Token     event.TokenID     `wire:"15"`
 	File      event.FileID      `wire:"16"`
-	// where approvals are off: how the command of an administrator lowers coverage, in words
+	// where approvals are off: the losses of an administrator's command, in words
 	Lowered []string `wire:"20"`
 }

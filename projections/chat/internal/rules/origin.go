@@ -25,6 +25,12 @@ func (o Origin) AsAdministrator(has roles.Set) Origin {
 	return o
 }
 
+// Forced returns the origin with its losses confirmed. It is for the steps of a change that is judged as a whole.
+func (o Origin) Forced() Origin {
+	o.Unforced = false
+	return o
+}
+
 // IsPool reports whether the origin has the rights of the pool itself.
 func (o *Origin) IsPool() bool { return o.Trusted && o.Roles == 0 }
 
@@ -69,6 +75,9 @@ type Origin struct {
 	Configured  Credentials     // of the node that has admitted an administrator
 	Stale       bool            // it comes from a console whose sign-in is not fresh: see RuleFreshSignIn
 	Screening   Screening       // how content policies treat its texts
+	// Unforced says that an administrator has not confirmed a loss: see RuleLoss. It is not the other way round,
+	// because the administrators at a node of 0.7 cannot confirm, and would be locked out.
+	Unforced bool
 }
 
 func CodeOrigin(o *Origin, c *wire.Coder) {
@@ -87,6 +96,7 @@ func CodeOrigin(o *Origin, c *wire.Coder) {
 	wire.Str(c, 15, &o.Configured)
 	c.Bool(20, &o.Stale)
 	wire.Uint(c, 25, &o.Screening)
+	c.Bool(30, &o.Unforced)
 }
 
 // SeesHolds reports whether the caller may learn the names of legal holds and feeds.

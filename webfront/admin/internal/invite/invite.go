@@ -39,6 +39,7 @@ type request struct {
 	out         adminapi.Invitations
 	invitations []*invitation
 	guests      *guestTerms // nil: the people are colleagues
+	unforced    []string    // the losses that the caller must confirm first
 }
 
 // serve ignores the key of a request: the secrets of an earlier answer cannot be shown again.
@@ -55,6 +56,7 @@ func serve(server *core.Server, w http.ResponseWriter, r *http.Request) error {
 		byMail: server.Mail != nil && !in.NoMail, out: adminapi.Invitations{WhatIf: core.AsksWhatIf(r)},
 		language: server.CallerLanguage(r),
 	}
+	q.origin.Unforced = core.IsUnforced(r)
 	q.origin.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	if server.SingleSignOn != nil {
 		q.out.Provider = server.SingleSignOn.Name()

@@ -71,12 +71,18 @@ func (q *request) plan(ctx context.Context, in *adminapi.Invite) (err error) {
 		if breaks(err, chat.RuleFreshSignIn) {
 			return err
 		}
+		if breaks(err, chat.RuleLoss) {
+			q.unforced = append(q.unforced, chat.AsRefusal(err).Effects...)
+		}
 		if err != nil {
 			planned.fail(err)
 			continue
 		}
 		scratch, lineOf[person.User] = after, person.Line
 		q.invitations = append(q.invitations, planned)
+	}
+	if len(q.unforced) > 0 {
+		return chat.RefuseUnforced(q.origin.By, q.unforced)
 	}
 	q.out.Warnings = slices.Concat(q.out.Warnings, q.providerWarnings(), q.duplicateWarnings(scratch))
 	q.out.Outside, err = q.outsideDomains(ctx, scratch)

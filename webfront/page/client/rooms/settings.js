@@ -177,9 +177,6 @@ export async function editRoom({ state: { me }, offer }, id, field) {
           const room = await (old ? saveRoom(old.id, change) : sendForm("POST", "/rooms", change));
           view.close();
           done(room);
-          if (room?.less_covered) {
-            warnOfCoverage();
-          }
         }
       } catch (e) {
         fill(said, refused(e, me));
@@ -220,13 +217,6 @@ async function saveRoom(id, change) {
   }
 }
 
-/** warnOfCoverage tells a manager that moving a room has lowered its compliance coverage. */
-function warnOfCoverage() {
-  const text = say("The new category protects the room's messages less. Tell your compliance team.");
-  const close = el("button", { type: "submit", class: "main", autofocus: true }, say("Close"));
-  const view = dialog(say("The room was moved"), [el("p", {}, text)], [close], { onsubmit: () => view.close() });
-}
-
 /**
  * refused returns why a room was not saved.
  * @param {unknown} e @param {Me} me
@@ -237,6 +227,7 @@ function refused(e, me) {
   }
   const who = e.principal.replace(/^sip:/u, "").replace("@" + me.domain, "");
   const reasons = {
+    A6: say("Only an administrator can make this change."),
     G3: say("A room with guests must be secret, name its members, and have no guest as a manager."),
     G6: say("{0} would be in rooms on both sides of an information barrier.", who),
     G7: say("Guests can read all earlier messages and files of this room."),

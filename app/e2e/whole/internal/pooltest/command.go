@@ -23,10 +23,16 @@ func (r Result) String() string {
 	return fmt.Sprintf("exit code %d: %.1500s", r.Code, strings.TrimSpace(r.Stderr+r.Stdout))
 }
 
-// Run runs a command of parley for this pool, as the administrator in the nodes' configuration.
+// Run runs a command of parley for this pool, as the administrator in the nodes' configuration. It confirms a loss that
+// the pool has refused.
 func (p *Pool) Run(arguments ...string) Result {
 	p.t.Helper()
-	return p.Exec(p.Program, append([]string{"--dir", p.Dir}, arguments...)...)
+	arguments = append([]string{"--dir", p.Dir}, arguments...)
+	result := p.Exec(p.Program, arguments...)
+	if strings.Contains(result.Stderr, "to accept this loss") {
+		return p.Exec(p.Program, append(arguments, "--force")...)
+	}
+	return result
 }
 
 // RunNewest is Run with this version, as for proofs, which the previous release's command is too old to check.

@@ -171,14 +171,20 @@ func (c *Client) Must(format string, args ...any) Reply {
 }
 
 // Send sends a request with further headers, each a name and a value, and reads the answer. As the manual tells
-// programs to do, it repeats the request after status 503, with the same idempotency key. An answer that takes longer
-// than Patience has Status 0.
+// programs to do, it repeats the request after status 503, with the same idempotency key. It confirms a loss that the
+// pool has refused. An answer that takes longer than Patience has Status 0.
 func (c *Client) Send(request string, headers ...string) Reply {
 	c.pool.t.Helper()
 	if c.Prefix != WebAPI {
 		headers = append([]string{"Idempotency-Key", rand.Text()}, headers...)
 	}
 	reply := c.repeatWhileUnavailable(func() Reply { return c.SendOnce(request, headers...) })
+	if strings.Contains(reply.Text, `"code":"needs_force"`) {
+		method, path, body := SplitRequest(request)
+		path, query, _ := strings.Cut(path, "?")
+		forced := fmt.Sprintf("%s %s?force=true&%s %s", method, path, query, body)
+		reply = c.repeatWhileUnavailable(func() Reply { return c.SendOnce(forced, headers...) })
+	}
 	if c.Observe != nil {
 		c.Observe(request, reply)
 	}

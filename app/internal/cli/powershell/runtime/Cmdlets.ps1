@@ -15,6 +15,7 @@ function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $Piped) {
         }
     }
     if ($Bound['Force'] -and -not $Bound['Confirm']) { $ConfirmPreference = 'None' }
+    $AcceptsLoss = $Bound['Force'] -or $Cmdlet.MyInvocation.MyCommand.Verb -in 'Remove', 'Clear' # for Send-Forcing
 
     $request = $Tables.Requests.($Cmdlet.MyInvocation.MyCommand.Name)
     $values = @{}
@@ -80,7 +81,27 @@ function Get-Target($Request, [hashtable] $Values) {
 # Makes a change if it is confirmed, and returns the answer.
 function Send-Change($Cmdlet, [string] $Target, [string] $Method, [string] $Path, $Message, [string] $Detail) {
     $preview = { Format-Preview (Invoke-Api $Method $Path ($Message.Query + @{ what_if = $true }) $Message.Body) }
-    if (Confirm-Change $Cmdlet $Target $Detail $preview) { Invoke-Api $Method $Path $Message.Query $Message.Body }
+    if (Confirm-Change $Cmdlet $Target $Detail $preview) {
+        Send-Forcing $Message.Query { param($Query) Invoke-Api $Method $Path $Query $Message.Body }
+    }
+}
+
+# Sends a change. If the pool refuses a loss that the cmdlet accepts, it sends the change again with force.
+function Send-Forcing([hashtable] $Query, [scriptblock] $Send) {
+    try {
+        & $Send $Query
+    } catch {
+        if (-not $AcceptsLoss -or $_.Exception.GetBaseException().Data['Id'] -ne 'needs_force') { throw }
+        $forced = $Query.Clone()
+        $forced.force = $true
+        & $Send $forced
+    }
+}
+
+# Without any selector, Microsoft's cmdlet takes all messages of the room.
+function Remove-Messages($Cmdlet, $Request, [hashtable] $Values) {
+    $selectors = 'Filter', 'StartDate', 'EndDate', 'UserUri' | Where-Object { $Values.ContainsKey($_) }
+    Edit-Object $Cmdlet $Request $Values -All:(-not $selectors)
 }
 
 function Get-Objects($Cmdlet, $Request, [hashtable] $Values) {
@@ -127,13 +148,14 @@ function New-UnstoredObject($Request, [hashtable] $Fields) {
 }
 
 # Changes or removes an object.
-function Edit-Object($Cmdlet, $Request, [hashtable] $Values) {
+function Edit-Object($Cmdlet, $Request, [hashtable] $Values, [switch] $All) {
     if ($Values.ContainsKey('Instance') -and $Request.Method -eq 'PATCH') {
         if ($Tables.Types.($Request.Type).Naming -eq 'scope') { return Save-Settings $Cmdlet $Request $Values }
         return Save-Instance $Cmdlet $Request $Values
     }
     $target = Get-Target $Request $Values
     $message = ConvertTo-Message $Request $Values
+    if ($All) { $message.Body.all = $true }
     if ($Values['Instance']) {
         $message.Query.in_path = (Get-Origin $Values['Instance']).Id
     } elseif ($Request.Path.Contains('{}')) {

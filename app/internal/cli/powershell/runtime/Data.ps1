@@ -87,7 +87,7 @@ function Import-Data($Cmdlet, $Request, [hashtable] $Values) {
                 "messages to be imported: $($trial.added)"
         }
         if (Confirm-Change $Cmdlet (Get-Target $Request $Values) -Preview $preview) {
-            $result = Send-Import $Request.Path $query $content
+            $result = Send-Forcing $query { param($Query) Send-Import $Request.Path $Query $content }
             Write-Report $Values 'Import' ($result | Select-Object source, rows, events, added, skipped)
         }
     } finally {

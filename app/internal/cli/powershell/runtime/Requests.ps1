@@ -36,6 +36,10 @@ function ConvertFrom-Problem($Problem) {
             'Run Connect-Parley with a new token from `parley admin token new`.')
     }
     $lines = @($Problem.detail)
+    if ($Problem.code -eq 'needs_force') {
+        $lines = @($Problem.effects | ForEach-Object { "This would $_." })
+        $lines += 'Nothing was changed. To accept this loss, repeat the cmdlet with -Force.'
+    }
     if ($Problem.cause -eq 'needs_reason') { $lines += 'In PowerShell, give the reason with Connect-Parley -Reason.' }
     if ($Problem.rows) { $lines += @(Format-BadRows $Problem.rows $Problem.detail) }
     New-Failure $Problem.code ($lines -join [Environment]::NewLine)
