@@ -82,8 +82,12 @@ func TestRequestsFromBeforeFormat05Lapse(t *testing.T) {
 			})
 		}
 	}
+	// Rule D7 refuses these changes, with or without an approval.
+	refused := []string{"removing a custodian by an import", "removing a held group", "removing a member of it"}
 	for name := range stored {
-		t.Errorf("the change %q is missing", name)
+		if !slices.Contains(refused, name) {
+			t.Errorf("the change %q is missing", name)
+		}
 	}
 }
 
