@@ -81,6 +81,9 @@ func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error
 
 func (a *API) showAdmin(s *chat.State, p event.Principal) adminapi.Admin {
 	out := adminapi.Admin{Admin: p, Roles: names(s.AdminRoles(p))}
+	if _, hasAccount := s.User(p); hasAccount {
+		out.Disabled = !s.Enabled(p)
+	}
 	for _, n := range a.core.NamesByHash {
 		if p == event.Principal("admin:"+n) {
 			out.Configured = true

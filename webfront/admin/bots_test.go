@@ -54,3 +54,27 @@ func TestRefusedBotChangesNothing(t *testing.T) {
 		t.Errorf("a refusal has written %s", last.Kind())
 	}
 }
+
+func TestPreviewNamesTheBotTokensThatEndOrOutlastTheirIssuer(t *testing.T) {
+	f := newBotFixture(t)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/sip:bob@contoso.test", `{"roles":{"add":["user-administrator"]}}`)
+	const secret = "a token of Bob's that is long enough"
+	f.do("POST", "/admin-tokens", `{"admin":"sip:bob@contoso.test","sha256":"`+hashOf(secret)+`"}`)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"reader"}`, "Authorization", "Bearer "+secret)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"alerts","room":"Lobby","webhook":true}`)
+	want[objects.User](f, 200, "PATCH", "/users/bob", `{"address":"robert"}`)
+	if all := want[[]adminapi.Bot](f, 200, "GET", "/bots", ""); all[1].IssuedBy != "sip:robert@contoso.test" {
+		t.Errorf("the bots are %+v", all)
+	}
+	for user, effect := range map[string]string{
+		"robert": `can still read and post with them: "reader@contoso.test".`,
+		"alerts": `revokes the bot tokens and webhook URLs of "alerts@contoso.test";`,
+		"carol":  "",
+	} {
+		preview := f.do("PATCH", "/users/"+user+"?what_if=true", `{"enable_persistent_chat":false}`)
+		warnings := strings.Join(preview.Header().Values(adminapi.WarningHeader), "\n")
+		if !strings.Contains(warnings, effect) || strings.Contains(warnings, "bot") != (effect != "") {
+			t.Errorf("disabling %s warns %q, want %q", user, warnings, effect)
+		}
+	}
+}

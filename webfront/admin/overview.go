@@ -12,6 +12,8 @@ import (
 	"parley/internal/past/walls"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
 )
@@ -38,7 +40,14 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	wg.Go(func() { feeds = append([]adminapi.FeedStatus{}, a.core.FeedList(r.Context())...) })
 	machines := a.machines(r.Context())
 	wg.Wait()
-	found := a.Examine(nodes, machines, feeds)
+	pool := core.Examined{Nodes: nodes, Machines: machines, Feeds: feeds}
+	if core.CallerOf(r).May(roles.AdminRead) == nil {
+		pool.FactorRule = new(a.factorRule(false))
+	}
+	if core.CallerOf(r).May(roles.UserRead) == nil {
+		pool.Guests = guestsWhoMayChat(a.Pool.State())
+	}
+	found := a.Examine(pool)
 	found = append(found, a.upgradeFindings(r, nodes)...)
 	found = append(found, a.core.SubjectProblems(r)...)
 	found = append(found, a.core.WithoutFiles(r)...)
@@ -51,6 +60,18 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return answer.JSON(w, http.StatusOK, found)
+}
+
+func guestsWhoMayChat(s *chat.State) (guests []adminapi.Guest) {
+	for account := range s.Users() {
+		if account.Info.GuestUntil != 0 && s.Enabled(account.URI) {
+			guests = append(guests, adminapi.Guest{
+				User: account.URI, Until: account.Info.GuestUntil.UTC(),
+				PasswordSet: !directory.NoSecret(&account.Secret), MailRefused: s.MailRecord(account.URI).Refusal,
+			})
+		}
+	}
+	return guests
 }
 
 func (a *API) minutes() []adminapi.Minute {

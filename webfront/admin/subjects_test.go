@@ -10,6 +10,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/views/subjects"
 	"parley/projections/chat"
+	"parley/webfront/admin/core"
 )
 
 const (
@@ -183,7 +184,7 @@ func TestHoldOnARemovedRoom(t *testing.T) {
 
 func TestHoldOnARemovedCategory(t *testing.T) {
 	s := newSupervised(t)
-	s.api.Examine = func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding {
+	s.api.Examine = func(core.Examined) []adminapi.Finding {
 		return nil
 	}
 	const path = "/holds/Secret$HOME"

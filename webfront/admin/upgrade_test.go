@@ -27,7 +27,7 @@ type upgrading struct {
 func newUpgrading(t *testing.T) *upgrading {
 	u := new(upgrading)
 	u.fixture = fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02), func(o *core.Options) {
-		o.Examine = func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding {
+		o.Examine = func(core.Examined) []adminapi.Finding {
 			return nil
 		}
 		o.Remote = func(_ context.Context, _ adminapi.Member, at event.Offset) (adminapi.NodeStatus, error) {

@@ -269,6 +269,7 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 	links["Compliance overview"], links["Legal holds"] = "get /compliance-overview", "get /holds"
 	links["Content policies"], links["Supervisions"] = "get /content-policies", "get /supervisions"
 	links["Review"], links["Notice of monitoring"] = "get /review/items", "get /notice"
+	links["Invitations"] = "get /invitations"
 	buttons := []struct{ page, read, button, route string }{
 		{"#/users", "get /users", "New user", "post /users"}, {"#/groups", "get /groups", "New group", "post /groups"},
 		{"#/rooms", "get /rooms", "New room", "post /rooms"}, {"#/categories", "get /categories", "New category", "post /categories"},

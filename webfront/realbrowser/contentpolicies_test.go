@@ -244,9 +244,8 @@ func TestContentPolicyPages(t *testing.T) {
 	b.find(`//*[@role="alert"][contains(., "code page")]`)
 	b.inspect("policy-file")
 	b.enter(field("Code page of the file"), "windows-1252"+enterKey)
-	b.answer("Save anyway") // it drops terms
 	b.find(`//dialog[contains(., "Line 1 is taken for the header")]`)
-	b.answer("Close")
+	b.answer("Save anyway")
 	b.click(policyLink)
 	wantTerms("Gewähr", "safe, really")
 

@@ -151,6 +151,11 @@ func addGuestToRoom(manager *browser) {
 func changeEndOfGuest(admin *browser) {
 	admin.click(`//a[.="Gina Lee"]`)
 	admin.click(`//button[.="Change the end"]`)
+	admin.find(`//dialog//input[@type="date"]`)
+	admin.waitUntilTrue(`return document.querySelector("dialog input[type=date]").value !== ""`)
+	admin.pickDate("2020-07-15")
+	admin.answer("Save")
+	admin.find(`//dialog//input[@type="date"][@aria-invalid="true"]`)
 	admin.pickDate("2099-07-15")
 	admin.answer("Save")
 	admin.find(`//*[contains(., "The access ends on 15 Jul 2099")]`)

@@ -59,4 +59,14 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 	alice.enter(fieldNamed("Mail addresses"), "later@example.com")
 	invite("later@example.com")
 	expectRow("later@example.com", "The invitation waits for the mail server")
+
+	alice.run(nil, `location.assign("/admin#/invitations")`)
+	for address, state := range map[string]string{"ann@": "sent", "gone@": "failed", "later@": "waits"} {
+		alice.find(`//table//tr[contains(., "` + address + `")][contains(., "Invitation ` + state + `")]`)
+	}
+	alice.inspect("console-invitations")
+	alice.visit("#/users")
+	alice.find(`//table//tr[contains(., "later@")][contains(., "Invitation waits")]`)
+	alice.click(`//table//tr[contains(., "later@")]//a`)
+	alice.find(`//main[contains(., "The invitation to later@example.com waits for the mail server.")]`)
 }

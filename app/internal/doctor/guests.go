@@ -3,23 +3,14 @@ package doctor
 import (
 	"context"
 	"net/url"
-	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 
-// Guest is what the checks need of a guest's account.
-type Guest struct {
-	User        event.Principal `json:"user"`
-	Until       time.Time       `json:"guest_until"`
-	PasswordSet bool            `json:"password_set"`
-	MailRefused string          `json:"mail_refused"`
-}
-
 // askGuests returns the guests who may chat.
-func askGuests(ctx context.Context, c *apiclient.Client) (all []Guest, err error) {
+func askGuests(ctx context.Context, c *apiclient.Client) (all []adminapi.Guest, err error) {
 	err = c.Do(ctx, apiclient.Get(url.Values{"guests": {"true"}, "enabled": {"true"}}, "users"), &all)
 	return all, err
 }

@@ -19,7 +19,7 @@ type SignInFacts struct {
 	SingleSignOn *adminapi.SingleSignOn
 	DeviceRule   *adminapi.DeviceRule
 	Duplicates   []adminapi.DuplicateAccount
-	Guests       []Guest // those who may chat
+	Guests       []adminapi.Guest // those who may chat
 }
 
 // askSignIn asks what the caller may read.

@@ -114,11 +114,13 @@ func TestOnlyTheManualIsServed(t *testing.T) {
 
 func TestSearchPutsTheGuideFirst(t *testing.T) {
 	for query, want := range map[string]string{
-		"Full DISK":      "/help/operate/troubleshooting#free-a-full-disk",
-		`"legal hold"`:   "/help/compliance/retention",
-		"single sign-on": "/help/administer/single-sign-on",
-		"SSO":            "/help/administer/single-sign-on",
-		"2FA":            "/help/administer/second-factor",
+		"Full DISK":       "/help/operate/troubleshooting#free-a-full-disk",
+		`"legal hold"`:    "/help/compliance/retention",
+		"single sign-on":  "/help/administer/single-sign-on",
+		"SSO":             "/help/administer/single-sign-on",
+		"node is down":    "/help/operate/troubleshooting#a-node-is-down",
+		"employee leaves": "/help/administer/users#offboard-a-leaver",
+		"2FA":             "/help/administer/second-factor",
 	} {
 		if results := search(query, false); len(results) == 0 || !strings.HasPrefix(results[0].URL, want) {
 			t.Errorf("%s finds %v, want %s first", query, results[:min(1, len(results))], want)

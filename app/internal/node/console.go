@@ -11,6 +11,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/core"
 	"parley/webfront/browser"
 )
 
@@ -49,15 +50,16 @@ func (n *Node) visitor(r *http.Request) (event.Principal, *chat.State, bool) {
 func (n *Node) pageURL() string { return strings.TrimSuffix(n.roomPages(), "/rooms") }
 
 // examine is admin.Options.Examine.
-func examine(nodes []adminapi.NodeStatus, machines []adminapi.Machine, feeds []adminapi.FeedStatus) (out []adminapi.Finding) {
+func examine(pool core.Examined) (out []adminapi.Finding) {
 	now := time.Now()
-	facts := doctor.Facts{Now: now, Nodes: nodes, Machines: machines, Feeds: feeds}
-	for _, m := range machines { // a silent node has made the others' answers wait
+	facts := doctor.Facts{Now: now, Nodes: pool.Nodes, Machines: pool.Machines, Feeds: pool.Feeds,
+		FactorRule: pool.FactorRule, SignIn: doctor.SignInFacts{Guests: pool.Guests}}
+	for _, m := range pool.Machines { // a silent node has made the others' answers wait
 		facts.Within = max(facts.Within, now.Sub(time.UnixMilli(m.AskedMS)))
 	}
 	for _, f := range doctor.Examine(facts) {
 		out = append(out, adminapi.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text,
-			ID: f.ID, CausedBy: f.CausedBy})
+			Advice: f.Advice, ID: f.ID, CausedBy: f.CausedBy})
 	}
 	return out
 }

@@ -21,6 +21,8 @@ type Admin struct {
 	Roles      []string        `json:"roles" doc:"such as administrator, auditor or compliance-officer"`
 	Tokens     int             `json:"tokens" doc:"number of valid tokens that the pool has issued"`
 	Configured bool            `json:"configured" doc:"has a credential in the configuration of the node that answers"`
+
+	Disabled bool `json:"disabled,omitempty" doc:"the account is disabled or kept out by a policy"`
 }
 
 // AdminChange is the body of PATCH /admins/{admin}.
@@ -157,6 +159,8 @@ type BotToken struct {
 	Since   string          `json:"since"`
 	Address string          `json:"address" doc:"of the client that asked for it"`
 	Client  string          `json:"client" doc:"its user agent"`
+
+	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"the administrator who got it, if it is for all rooms"`
 }
 
 // Condition is one of the conditions for entering a room, or the result of all.

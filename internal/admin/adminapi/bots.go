@@ -12,6 +12,8 @@ type Bot struct {
 	Enabled bool            `json:"enabled"`
 
 	PasswordSet bool `json:"password_set" doc:"then only the password gets it a token"`
+
+	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"who got its newest token, if that is for all rooms"`
 }
 
 // NewBot is the request for a bot or an incoming webhook.

@@ -206,8 +206,18 @@ type Finding struct {
 	Skipped bool   `json:"skipped,omitempty" doc:"the check could not look, for a reason that needs no action"`
 	Text    string `json:"text" doc:"what was found, and what to do if it is not ok"`
 
+	Advice bool `json:"advice,omitempty" doc:"it is ok, and the text is a recommendation"`
+
 	ID       int `json:"id,omitempty" doc:"only of a cause that has consequences"`
 	CausedBy int `json:"caused_by,omitempty" doc:"only of a consequence, which needs no action: the id of its cause"`
+}
+
+// Guest is what the checks of `parley doctor` need of a guest's account.
+type Guest struct {
+	User        event.Principal `json:"user"`
+	Until       time.Time       `json:"guest_until"`
+	PasswordSet bool            `json:"password_set"`
+	MailRefused string          `json:"mail_refused"`
 }
 
 // Minute is what happened in the pool in one minute.

@@ -311,6 +311,8 @@ type WhoObject struct {
 	Exists            bool            `json:"exists" doc:"false: it no longer exists in the directory"`
 
 	Guest bool `json:"guest,omitempty" doc:"it is a guest's account"`
+
+	Disabled bool `json:"disabled,omitempty" doc:"it is a disabled account"`
 }
 
 // MarshalJSON writes a string or an object.
@@ -388,7 +390,7 @@ func WhoIs(s *chat.State, p event.Principal) WhoObject {
 		o.Kind = "everyone"
 	default:
 		if u, ok := s.User(p); ok {
-			o.Name = u.Info.DisplayName
+			o.Name, o.Disabled = u.Info.DisplayName, !u.Info.Enabled
 		}
 	}
 	return o

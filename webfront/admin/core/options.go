@@ -202,7 +202,7 @@ type Options struct {
 	// Mail sends invitations; nil: the pool sends no mail to its users.
 	Mail *usermail.Sender
 	// Examine returns the findings of `parley doctor`; nil: there are none.
-	Examine func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding
+	Examine func(Examined) []adminapi.Finding
 	// Trace traces the SIP messages of this node; nil: it cannot be traced.
 	Trace siptrace.Source
 	// RemoteTrace is Trace for another node; see Nodes. nil: other nodes cannot be traced.
@@ -252,4 +252,13 @@ type KeyRing interface {
 	Held() ([]string, error)
 	// Vouch signs a rotation with both keys. It fails if this node does not have one of them.
 	Vouch(e event.SigningKeyRotated) (event.SigningKeyRotated, error)
+}
+
+// Examined is what Options.Examine looks at. What the caller may not read is nil.
+type Examined struct {
+	Nodes      []adminapi.NodeStatus
+	Machines   []adminapi.Machine
+	Feeds      []adminapi.FeedStatus
+	FactorRule *adminapi.FactorRule
+	Guests     []adminapi.Guest // those who may chat
 }

@@ -42,8 +42,12 @@ func (a *Server) compareAccess(
 	out.Opening = apart.OpeningOf(before, after, viewer)
 	out.ShortLocks = shortLocks(before, after)
 	forGuests := apart.GuestWarnings(before, after, viewer)
+	var forBots []string
+	if out.Losing != nil {
+		forBots = botTokenEffects(before, after)
+	}
 	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests,
-		a.endedAccess(before, after))
+		a.endedAccess(before, after), forBots)
 }
 
 // beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other

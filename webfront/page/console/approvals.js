@@ -35,7 +35,7 @@ second.waits = async (problem) => {
     el(
       "p",
       {},
-      problem.message.replace(/takes effect with `.*?`, or/u, "can be approved").replace(/Keep the link .*/u, ""),
+      problem.message.replace(/takes effect(?= under )/u, "can be approved").replace(/Keep the link .*/u, ""),
     ),
     secret &&
       el("p", {}, "Keep this link. It works after the approval, and is shown only now: ", el("code", {}, secret)),
@@ -55,10 +55,12 @@ const everything = ({ events }) =>
       .filter((/** @type {any} */ e) => !/^(?:approval_|texts_erased|reason_given|parted)/u.test(e.kind))
       .map((/** @type {any} */ e) =>
         facts(
-          Object.entries(e).map(([name, v]) => [
-            name.replaceAll("_", " "),
-            el("bdi", {}, typeof v === "string" ? v : JSON.stringify(v)),
-          ]),
+          Object.entries(e)
+            .filter(([name]) => !/offset|revision/u.test(name))
+            .map(([name, v]) => [
+              name.replaceAll("_", " "),
+              el("bdi", {}, typeof v === "string" ? v : JSON.stringify(v)),
+            ]),
         ),
       ),
   );

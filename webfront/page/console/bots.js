@@ -5,8 +5,8 @@ import { allowed } from "./described.js";
 import { form, formDialog } from "./form.js";
 import { reload, remember } from "./links.js";
 import { action, badge, card, heading, link, paged, person, plain, secret, table, when } from "./parts.js";
-import { change } from "./preview.js";
-import { at, get, may, send, some } from "./request.js";
+import { change, confirm } from "./preview.js";
+import { at, get, may, Problem, send, some } from "./request.js";
 import { finish } from "./resource.js";
 import { revoke } from "./tokens.js";
 
@@ -45,6 +45,45 @@ async function showSecret(made) {
   reload();
 }
 
+/** @typedef {{name: string, room: string, webhook: boolean}} NewBot */
+
+/**
+ * createAndAllow creates a bot for a room whose category does not allow it yet. Only an account that exists can be
+ * allowed, so this takes several changes. If one of them fails, the account is removed again.
+ * @param {NewBot} bot @param {any} room
+ */
+async function createAndAllow({ name, webhook }, room) {
+  const { user } = await send("POST", "/bots", { name });
+  const add = { add: [user] };
+  try {
+    await send("PATCH", at`/categories/${room.category_id}`, { allowed_members: add });
+    await send("PATCH", at`/rooms/${room.id}`, {
+      members: add,
+      ...(room.type === "auditorium" && { presenters: add }),
+    });
+    return await send("POST", at`/bots/${user}/token`, webhook ? { room: room.id } : { all_rooms: true });
+  } catch (e) {
+    await send("DELETE", at`/bots/${user}`);
+    throw e;
+  }
+}
+
+/** @param {NewBot} bot @returns {Promise<any>} its secret, or false if the user has cancelled */
+async function createOrAllow(bot) {
+  try {
+    return await send("POST", "/bots", bot);
+  } catch (e) {
+    if (!(e instanceof Problem && e.rule === "R1" && may("category.change"))) {
+      throw e;
+    }
+  }
+  const room = await get(at`/rooms/${bot.room}`, { list_size: 1 });
+  const reach = bot.webhook ? "" : " Once allowed, it can also enter the public rooms of that category.";
+  const text = `The category ${room.category} does not allow ${bot.name}, so it cannot be in ${room.name}.${reach}`;
+  const agreed = await confirm(`Allow ${bot.name} in the category?`, "Allow and create", el("p", {}, text));
+  return agreed && createAndAllow(bot, room);
+}
+
 async function create() {
   /** @type {import("./fields.js").Field[]} */
   const fields = [{ name: "name", help: "Shown beside its messages.", required: true }];
@@ -54,7 +93,7 @@ async function create() {
   const made = await formDialog("New bot or webhook", {
     fields,
     submit: "Create",
-    run: ({ name, room, kind }) => send("POST", "/bots", { name, room, webhook: kind === "webhook" }),
+    run: ({ name, room, kind }) => createOrAllow({ name, room, webhook: kind === "webhook" }),
   });
   await showSecret(made);
 }
@@ -121,6 +160,7 @@ function tokenCard(values, signal) {
     { title: "Acts as", cell: (t) => person(t.user) },
     { title: "Room", cell: roomOf },
     { title: "Since", cell: (t) => when(t.since) },
+    { title: "Issued by", cell: (t) => t.issued_by && person(t.issued_by) },
     { title: "Asked for from", cell: (t) => [t.address, t.client].filter(Boolean).join(", ") },
   ];
   if (may("user.change")) {

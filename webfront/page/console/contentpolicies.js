@@ -6,10 +6,10 @@ import { defaultsOf, spelledOut } from "./described.js";
 import { fileReadingCard } from "./filereading.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
-import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
-import { askForTrial, trialResult, warningsAboutTerms } from "./policytrial.js";
+import { action, badge, banner, count, done, facts, heading, link, number, plain, table } from "./parts.js";
+import { askForTrial, trialResult } from "./policytrial.js";
 import { change } from "./preview.js";
-import { at, get, may, Problem, send, sentence, warningsOf } from "./request.js";
+import { at, get, may, Problem, send, sentence } from "./request.js";
 
 /**
  * @typedef {object} Policy as in the API
@@ -210,18 +210,12 @@ async function remove({ name }) {
 async function save(name, body) {
   const title = `Save the content policy ${name}?`;
   const request = { method: "PUT", path: at`/content-policies/${name}`, body };
-  const hints = (/** @type {any} */ preview) => (preview.needs_approval ? warningsAboutTerms(preview) : []);
-  const saved = await change({ ...request, title, verb: "Save anyway", hints });
+  const saved = await change({ ...request, title, verb: "Save anyway" });
   if (!saved) {
     return;
   }
   go([path]);
-  const result = `${name} is in force, with ${count(saved.term_count, "term")}`;
-  if (warningsOf(saved).length > 0) {
-    await inform(result, el("div", { class: "stack" }, ...warningsAboutTerms(saved)));
-  } else {
-    done(result + ".");
-  }
+  done(`${name} is in force, with ${count(saved.term_count, "term")}.`);
 }
 
 /** @param {import("./frame.js").View} view @param {Policy} [policy] none: a new one */

@@ -8,9 +8,10 @@ import { downloadLink, outcomeArea } from "./downloads.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, table } from "./parts.js";
+import { prose } from "./prose.js";
 import { purpose, purposeField } from "./purpose.js";
 import { reason } from "./removal.js";
-import { at, get, may, send } from "./request.js";
+import { at, get, may, send, sentence } from "./request.js";
 
 /** @type {import("./frame.js").Page} */
 export const feeds = { path: "feeds", title: "Archive feeds", right: "feed.read", section: "Compliance", show };
@@ -56,6 +57,12 @@ const isArchive = (f) => f.adapter !== "syslog";
 
 /** @param {any} f a feed @returns {string[]} */
 const faults = (f) => [f.last_error, f.files_error, f.refused, f.holds_error].filter(Boolean);
+
+/** @param {string} fault many can be repaired only with a command, which stays at hand */
+function faultView(fault) {
+  const commands = el("details", {}, el("summary", {}, "For whoever runs the servers"), el("p", {}, ...prose(fault)));
+  return [banner("bad", sentence(fault)), ...(/`| --[a-z]/u.test(fault) ? [commands] : [])];
+}
 
 /** @param {any} f a feed */
 function stateBadge(f) {
@@ -149,8 +156,8 @@ function feed(f) {
       isArchive(f) && may("feed.prove") && action("Prove…", () => take(f, "proof")),
     ),
     paused && f.reason && banner("warn", el("span", {}, "Paused because: ", el("bdi", {}, f.reason))),
-    ...faults(f).map((text) => banner("bad", text)),
-    f.short_lock && banner("warn", f.short_lock),
+    ...faults(f).flatMap(faultView),
+    f.short_lock && banner("warn", sentence(f.short_lock)),
     !isArchive(f) && f.options && !f.options.framing && banner("warn", framingAdvice),
     facts([
       ["Covers", covers + (f.kinds?.length > 0 ? "; only " + f.kinds.join(", ").replaceAll("_", " ") : "")],

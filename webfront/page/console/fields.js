@@ -20,12 +20,13 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  * @property {(form: Record<string, any>) => import("./request.js").Query} [room] of a list: only those are suggested
  *   who can be added to the room that these parameters of /eligible describe
  * @property {string} [placeholder]
+ * @property {string} [min] of a date: the earliest
  * @property {string} [submit] of a switch: the name of the form's button while it is on
  * @property {(form: Record<string, any>) => boolean} [implied] of a switch: other fields include what it stands for.
  *   It is then shown as on and locked, and its value stays what the user had chosen
  * @property {boolean} [more] it is under "More settings"
  *
- * @typedef {{principal: string, kind: string, name: string, exists: boolean, guest?: boolean}} Who
+ * @typedef {{principal: string, kind: string, name: string, exists: boolean, guest?: boolean, disabled?: boolean}} Who
  * @typedef {() => Record<string, any>} ReadForm returns what all fields of the form have now
  * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any,
  *   chosen?: () => string[], imply?: (on: boolean) => void}} Widget
@@ -34,8 +35,10 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  */
 
 /** @param {Who} who */
-export const nameOfWho = (who) =>
-  who.kind === "everyone" ? "Everyone" : (who.name || plain(who.principal)) + (who.guest ? " (guest)" : "");
+export function nameOfWho(who) {
+  const marks = [who.guest && "guest", who.disabled && "disabled"].filter(Boolean).join(", ");
+  return who.kind === "everyone" ? "Everyone" : (who.name || plain(who.principal)) + (marks && ` (${marks})`);
+}
 
 /**
  * entries splits what was typed or pasted. A comma may be part of a name, so it divides only addresses.
@@ -244,6 +247,7 @@ function widget(field, start, readForm, attributes) {
       const input = el("input", {
         ...attributes,
         type: field.kind,
+        min: field.min,
         value: start,
         autocomplete: field.kind === "password" ? "new-password" : "off",
       });

@@ -5,7 +5,7 @@ import { el, fill } from "../client/base/dom.js";
 import { confirmSignOut } from "../client/signin/confirmsignout.js";
 import { manageFactors } from "../client/signin/factors.js";
 import { icon } from "../client/base/icons.js";
-import { empty, iconButton, initials } from "../client/base/parts.js";
+import { empty, iconButton } from "../client/base/parts.js";
 import { href, parse, reload } from "./links.js";
 import { action, heading, refusal } from "./parts.js";
 import { get, may, self } from "./request.js";
@@ -146,12 +146,11 @@ export function run(pages, me, organisation) {
     el(
       "div",
       { class: "me" },
-      initials(me),
       el(
         "div",
         { class: "grow" },
-        el("strong", { class: "cut" }, me.name),
-        el("small", { class: "cut" }, self.roles.join(", ")),
+        el("strong", { class: "cut", title: me.name }, me.name),
+        el("small", { class: "cut", title: self.roles.join(", ") }, self.roles.join(", ")),
       ),
       iconButton("key", "Second factor", () => manageFactors()),
       signOut,

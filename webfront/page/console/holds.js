@@ -11,7 +11,7 @@ import { matterView, officer } from "./matter.js";
 import { action, badge, banner, card, count, done, facts, heading, later, link, plain, table } from "./parts.js";
 import { coverageNotes } from "./preview.js";
 import { reason } from "./removal.js";
-import { at, get, may, Problem, send } from "./request.js";
+import { at, get, may, Problem, send, sentence } from "./request.js";
 import { messages } from "./search.js";
 
 /**
@@ -245,7 +245,7 @@ async function showHold(view, h) {
       changes && linkButton("Change", ["holds", "change", h.hold]),
       changes && action("Release…", release, { class: "warns" }),
     ),
-    ...(h.notes ?? []).map((/** @type {string} */ note) => banner("warn", note)),
+    ...(h.notes ?? []).map((/** @type {string} */ note) => banner("warn", sentence(note))),
     ...(h.unresolved ? [banner("", unresolved)] : []),
     card(
       "What it keeps",

@@ -6,10 +6,17 @@ import { inviteDialog } from "../client/people/invitedialog.js";
 import { reload, remember } from "./links.js";
 import { action, banner, inform, plain, when } from "./parts.js";
 import { change } from "./preview.js";
-import { at, get, may, send } from "./request.js";
+import { at, get, may, send, sentence } from "./request.js";
 import { ask } from "./resource.js";
 
 export const mayInviteGuests = () => may("user.change") && may("room.change");
+
+/** @param {import("../client/people/invitees.js").Invitations} answer */
+const inSentences = (answer) => ({
+  ...answer,
+  warnings: answer.warnings?.map(sentence),
+  people: answer.people.map((person) => ({ ...person, detail: person.detail && sentence(person.detail) })),
+});
 
 /**
  * @param {string} [text] the list at the start
@@ -24,8 +31,8 @@ export async function invite(text, guestTerms) {
     await inform("No guest can be invited", why);
     return;
   }
-  const post = (/** @type {object} */ body, /** @type {boolean} */ preview) =>
-    send("POST", "/invitations", body, { what_if: preview });
+  const post = async (/** @type {object} */ body, /** @type {boolean} */ preview) =>
+    inSentences(await send("POST", "/invitations", body, { what_if: preview }));
   const how =
     "One person a line, or a list from Outlook or a spreadsheet. Without a mail server, you get links to pass on.";
   const view = inviteDialog({ how, text, guestRooms, guestTerms, peek: (body) => post(body, true), post });
@@ -53,6 +60,9 @@ export function withGuestRequests(page) {
   return { ...page, show };
 }
 
+/** @param {string | number} time @returns {string} its date in UTC */
+const dayOf = (time) => new Date(time).toISOString().slice(0, "2000-01-01".length);
+
 /** @param {any} guest */
 function changeEnd(guest) {
   const title = "Change the end of the access";
@@ -65,13 +75,13 @@ function changeEnd(guest) {
       verb: "Save",
     });
   /** @type {import("./fields.js").Field[]} */
-  const fields = [{ name: "day", label: "Last day of access", kind: "date", required: true }];
-  return ask(title, { fields, submit: "Save", run }, "Saved.");
+  const fields = [{ name: "day", label: "Last day of access", kind: "date", required: true, min: dayOf(Date.now()) }];
+  return ask(title, { fields, values: { day: dayOf(guest.guest_until) }, submit: "Save", run }, "Saved.");
 }
 
 /** @param {any} guest */
 export function guestBanner(guest) {
-  if (!guest.may_chat) {
+  if (!guest.enable_persistent_chat || Date.parse(guest.guest_until) <= Date.now()) {
     const again = mayInviteGuests() && action("Invite again", () => inviteAgain(guest));
     return banner("", "This guest's access has ended.", again);
   }

@@ -38,13 +38,13 @@ async function show(offsets) {
 }
 
 /**
- * removalWarning shows a warning of a removal. If it lists events for commands to read, a button takes their place.
+ * warningBanner shows a warning of the server. If it lists events for commands to read, a button takes their place.
  * @param {string} warning
  */
-export function removalWarning(warning) {
+export function warningBanner(warning) {
   const [, amount, offsets] = /only by chance: (\d+) \(newest offsets: ([\d,]+)\)/u.exec(warning) ?? [];
   if (!offsets) {
-    return banner("warn", sentence(warning.replace(/ \(newest offsets: [\d,]+\)/u, "")));
+    return banner("warn", sentence(warning));
   }
   const searches = count(Number(amount), "search", "searches");
   const text = `The audit log keeps the words of ${searches}, which may match the removed text only by chance.`;

@@ -3,7 +3,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { formDialog } from "./form.js";
 import { action, badge, done } from "./parts.js";
-import { at, get, may, send, sentence, warningsOf } from "./request.js";
+import { at, get, may, send } from "./request.js";
 
 /**
  * @typedef {{room_id: string, room_name: string, message_id: number, mark: string, reason: string}} Mark
@@ -14,9 +14,6 @@ import { at, get, may, send, sentence, warningsOf } from "./request.js";
 /** @param {Mark} mark */
 export const markBadge = ({ mark }) =>
   mark === "withhold" ? badge("Withheld", "bad") : badge("Always produced", "good");
-
-/** @param {object} answer of send */
-const warningText = (answer) => warningsOf(answer).map(sentence).join(" ");
 
 /** OpenMatter has the terms, marks and exports of a hold. It sends the event "change" when they have changed. */
 export class OpenMatter extends EventTarget {
@@ -95,17 +92,14 @@ export class OpenMatter extends EventTarget {
 
   /** @param {string} terms */
   async setTerms(terms) {
-    const warning = warningText(await send("PUT", at`/holds/${this.hold}/terms`, { terms }));
-    done(warning || (terms ? "The terms are saved." : "The hold has no terms now."));
+    await send("PUT", at`/holds/${this.hold}/terms`, { terms });
+    done(terms ? "The terms are saved." : "The hold has no terms now.");
     await this.read();
   }
 
   /** @param {string} room its id @param {number} id @param {string} mark empty to unmark @param {string} [reason] */
   async setMark(room, id, mark, reason) {
-    const answer = await send("POST", at`/holds/${this.hold}/marks`, { room, message_id: id, mark, reason });
-    if (warningText(answer)) {
-      done(warningText(answer));
-    }
+    await send("POST", at`/holds/${this.hold}/marks`, { room, message_id: id, mark, reason });
   }
 
   /** @param {Mark} mark */

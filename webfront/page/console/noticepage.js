@@ -10,7 +10,6 @@ import { finish } from "./resource.js";
 /**
  * @typedef {object} Notice as in the API
  * @property {string} text
- * @property {number} [version]
  * @property {string} [set_by]
  * @property {string} [set_at]
  * @property {{user: string, at: string}[]} accepted
@@ -53,7 +52,6 @@ function cards(notice) {
       "Text",
       el("div", { class: "notice-text" }, notice.text),
       facts([
-        ["Version", String(notice.version)],
         ["Set by", person(notice.set_by ?? "")],
         ["Set", when(notice.set_at)],
       ]),

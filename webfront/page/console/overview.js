@@ -11,7 +11,7 @@ import { jobList } from "./jobs.js";
 import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
 import { prose } from "./prose.js";
-import { get, may } from "./request.js";
+import { get, may, sentence } from "./request.js";
 
 const every = 10_000; // milliseconds
 
@@ -182,7 +182,7 @@ function plots(minutes) {
 
 /**
  * The checks whose findings can be mended in the console: their title, the page, and the right that it needs.
- * @type {Record<string, {title: string, page: string, right: string}>}
+ * @type {Record<string, {title: string, page: string, right: string, query?: import("./request.js").Query}>}
  */
 const checkPages = {
   walls: { title: "Information barriers", page: "walls", right: "wall.read" },
@@ -190,6 +190,8 @@ const checkPages = {
   policies: { title: "Content policies", page: "content-policies", right: "supervision.read" },
   supervisions: { title: "Supervisions", page: "supervisions", right: "supervision.read" },
   feeds: { title: "Archive feeds", page: "feeds", right: "feed.read" },
+  guests: { title: "Guests", page: "users", right: "user.read", query: { guests: true } },
+  "sign-in": { title: "Roles", page: "roles", right: "admin.read" },
   review: { title: "Review", page: "review", right: "review.decide" },
 };
 
@@ -203,14 +205,41 @@ export const withoutBarrierCommands = (text) => text.replace(/\. [^."]*`parley w
 /** @param {any} f a finding @returns the page on which the user can mend it, or null */
 function pageOf(f) {
   const target = checkPages[f.check];
-  return !f.ok && !f.skipped && target && may(target.right) ? target : null;
+  return (!f.ok || f.advice) && !f.skipped && target && may(target.right) ? target : null;
 }
 
 /** @param {any} f a finding */
 const titleOf = (f) => (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
 
 /** @param {any} f a finding */
-const textOf = (f) => prose(f.check === "walls" ? withoutBarrierCommands(f.text) : f.text);
+function textOf(f) {
+  if (f.advice && pageOf(f)) {
+    return [sentence(f.text)];
+  }
+  return prose(f.check === "walls" ? withoutBarrierCommands(f.text) : f.text);
+}
+
+/** @param {string} section of the page Troubleshooting */
+const troubleshooting = (section) =>
+  el("a", { href: "/help/operate/troubleshooting#" + section, target: "_blank" }, "What to do");
+
+/** @param {any} f a finding @returns a link to the manual, if it is about the health of a node */
+function helpFor(f) {
+  const section = f.text.includes("no answer") ? "a-node-is-down" : "a-node-is-not-ready-or-warns";
+  return f.check === "health" && !f.ok && troubleshooting(section);
+}
+
+const unreachableAdvice =
+  "The node that serves this console cannot be reached, so nothing is known about the pool. " +
+  "Check your network, or open the console of another node. If none answers, run “parley doctor” on a server.";
+
+/** @param {any} error @param {boolean} explains this part says for all that the server cannot be reached */
+function failure(error, explains) {
+  if (error?.code !== "unreachable") {
+    return refusal(error);
+  }
+  return explains ? refusal(new Error(unreachableAdvice)) : el("p", { class: "dim" }, "Not known.");
+}
 
 /** @param {any} f a finding that is the consequence of another */
 function consequence(f) {
@@ -220,21 +249,22 @@ function consequence(f) {
 
 /** @param {any} f a finding, with its consequences if it has any */
 function finding(f) {
+  const isNeutral = f.skipped || f.advice;
   const items = (f.consequences ?? []).map(consequence);
   const target = pageOf(f);
   return el(
     "li",
-    { class: f.ok ? "met" : f.skipped ? "" : "unmet" },
-    icon(f.ok ? "check" : f.skipped ? "info" : "alert"),
+    { class: isNeutral ? "" : f.ok ? "met" : "unmet" },
+    icon(isNeutral ? "info" : f.ok ? "check" : "alert"),
     el(
       "div",
       { class: "grow" },
       el("strong", {}, titleOf(f)),
-      el("p", {}, ...textOf(f)),
+      el("p", {}, ...textOf(f), " ", helpFor(f)),
       items.length > 0 && el("small", {}, "As a result:"),
       items.length > 0 && el("ul", { class: "consequences" }, ...items),
     ),
-    target && linkButton("Open " + target.title.toLowerCase(), [target.page]),
+    target && linkButton("Open " + target.title.toLowerCase(), [target.page], target.query),
   );
 }
 
@@ -249,8 +279,8 @@ export const causes = (all) =>
 
 /** @param {any[]} all */
 function findings(all) {
-  const toDo = causes(all);
-  const rest = all.filter((f) => f.ok || f.skipped);
+  const toDo = [...causes(all), ...all.filter((f) => f.advice)];
+  const rest = all.filter((f) => (f.ok && !f.advice) || f.skipped);
   const list = (/** @type {any[]} */ some) => el("ul", { class: "conditions" }, ...some.map(finding));
   return [
     toDo.length > 0 ? list(toDo) : el("p", {}, "Nothing."),
@@ -327,7 +357,11 @@ export const overview = {
       const again = async () => {
         if (!document.hidden || view.childElementCount === 0) {
           const open = view.querySelector("details")?.open;
-          const parts = [await load().then(draw).catch(refusal)].flat();
+          const parts = [
+            await load()
+              .then(draw)
+              .catch((e) => failure(e, draw === state)),
+          ].flat();
           parts.forEach((p) => p.matches("details") && p.toggleAttribute("open", Boolean(open)));
           renew(view, ...parts);
         }

@@ -11,6 +11,7 @@ import { feeds } from "./feeds.js";
 import { groups, units } from "./groups.js";
 import { holds } from "./holds.js";
 import { insiderLists } from "./insiders.js";
+import { invitations } from "./invitations.js";
 import { monitoringNotice } from "./noticepage.js";
 import { overview } from "./overview.js";
 import { addIns, limits, policies } from "./policies.js";
@@ -29,6 +30,7 @@ import { walls } from "./walls.js";
 export const pages = [
   { ...overview, help: "/help/administer/console#check-the-pools-health" },
   { ...users, help: "/help/administer/users" },
+  { ...invitations, help: "/help/administer/users" },
   { ...groups, help: "/help/administer/users#create-groups-and-organisational-units" },
   { ...roles, help: "/help/administer/users#appoint-an-administrator" },
   { ...categories, help: "/help/administer/rooms#create-a-category" },

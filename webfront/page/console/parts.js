@@ -169,6 +169,9 @@ export function bytes(n) {
     : number(Number((n / 1000 ** power).toPrecision(3))) + " " + " kMGT"[power] + "B";
 }
 
+/** @param {string[]} names @returns what stands between them in a list, which is no comma beside "Brown, Bob" */
+export const separatorOf = (names) => (names.some((name) => name.includes(",")) ? "; " : ", ");
+
 /** @param {string} principal */
 export const plain = (principal) => principal.replace(/^sip:/u, "");
 

@@ -108,9 +108,10 @@ function granted(p, signal) {
   ];
   const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
     some("/users", { policy: p.identity, skip, result_size: size }, signal);
+  const hasGroupsOrUnits = p.granted_groups?.length > 0 || p.granted_units?.length > 0;
   return card(
     "Granted to",
-    paged("People", columns, load, "Nobody yet."),
+    paged("People", columns, load, hasGroupsOrUnits ? "Only the groups and units below." : "Nobody yet."),
     may("policy.grant") && el("div", {}, action("Grant to people", add)),
   );
 }

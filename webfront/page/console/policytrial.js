@@ -4,10 +4,10 @@ import { el } from "../client/base/dom.js";
 import { spoken, startOf } from "./days.js";
 import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
+import { warningBanner } from "./keptsearches.js";
 import { card, count, link, number, pagesOf, plain } from "./parts.js";
-import { prose } from "./prose.js";
 import { purpose, purposeField } from "./purpose.js";
-import { sentence, warningsOf } from "./request.js";
+import { warningsOf } from "./request.js";
 
 /**
  * @typedef {{room: string, room_id: string, message_id: number, at: string, author: string, before: string,
@@ -62,9 +62,6 @@ const columns = [
   { title: "Examples", cell: (row) => el("ul", { class: "examples" }, ...(row.examples ?? []).map(exampleView)) },
 ];
 
-/** @param {object} answer to a change or trial @returns a paragraph for each warning */
-export const warningsAboutTerms = (answer) => warningsOf(answer).map((text) => el("p", {}, ...prose(sentence(text))));
-
 /** @param {Trial} trial */
 export function trialResult(trial) {
   const summary = `${number(trial.matched)} of ${count(trial.messages, "message")} would have matched.`;
@@ -82,7 +79,7 @@ export function trialResult(trial) {
   return card(
     "Your last trial, on the messages since " + spoken(trial.since),
     el("p", { role: "status" }, el("strong", {}, summary), " ", notes.filter(Boolean).join(" ")),
-    ...warningsAboutTerms(trial),
+    ...warningsOf(trial).map(warningBanner),
     trial.terms.length > 0 && pagesOf("Hits for each term", shown, trial.terms),
   );
 }

@@ -4,9 +4,9 @@ import { button, el } from "../client/base/dom.js";
 import { dialog } from "../client/base/parts.js";
 import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
-import { removalWarning } from "./keptsearches.js";
-import { banner, count, number, plain, table } from "./parts.js";
-import { dialogs, self, send, warningsOf } from "./request.js";
+import { warningBanner } from "./keptsearches.js";
+import { banner, count, number, plain, separatorOf, table } from "./parts.js";
+import { dialogs, self, send, sentence, warningsOf } from "./request.js";
 
 /** @typedef {import("../client/base/dom.js").Child} Child */
 
@@ -24,14 +24,26 @@ export function confirm(title, verb, ...children) {
 }
 
 /** @param {string} effect such as "erase 3 messages" */
-const lossBanner = (effect) => banner("warn", `This lowers compliance coverage. It would ${effect}.`);
+const lossBanner = (effect) => banner("warn", `This lowers compliance coverage. ${sentence("it would " + effect)}`);
 
 dialogs.confirmLoss = (effects) =>
   confirm("Make this change, and accept the loss?", "Accept the loss", ...effects.map(lossBanner));
 
+/** The warnings of changes stay below every page until the user dismisses them. */
+dialogs.showWarnings = (warnings) => {
+  if (!document.querySelector(".console > .warnings")) {
+    const list = el("div", { class: "stack grow", role: "log" });
+    const dismiss = button("Dismiss", () => area.remove());
+    const area = el("section", { class: "warnings", "aria-label": "Warnings" }, list, dismiss);
+    document.querySelector(".console")?.append(area);
+  }
+  // Screen readers say what is added to a log, not what it begins with.
+  setTimeout(() => document.querySelector(".console > .warnings > div")?.prepend(...warnings.map(warningBanner)));
+};
+
 /** @param {string[]} names @param {number} [total] */
 const some = (names, total = names.length) =>
-  names.slice(0, 8).join(", ") +
+  names.slice(0, 8).join(separatorOf(names)) +
   (total > Math.min(names.length, 8) ? ` and ${number(total - Math.min(names.length, 8))} more` : "");
 
 /** @param {{chat: boolean, categories?: string[], rooms?: string[], room_count: number}} loss */
@@ -154,16 +166,34 @@ export function consequences({ events = [], losing, opening }) {
 }
 
 /**
- * coverageNotes says which coverage a change would lower, and what its approver will see.
- * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: import("./effect.js").Effect}} foreseen
- *   an answer to what_if
- * @returns {Element[]}
+ * @typedef {{lowers_coverage?: string[], short_locks?: string[], opening?: {people: Gain[]},
+ *   effect?: import("./effect.js").Effect}} Foreseen an answer to what_if
  */
-export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks = [], effect }) {
-  const warnings = losses.map(lossBanner);
-  warnings.push(...locks.map((text) => banner("warn", `WORM storage, ${text}.`)));
-  return [...warnings, effectView(effect) ?? []].flat();
+
+/**
+ * previewWarnings shows the warnings of a preview, and the losses and short locks that it lists.
+ * It leaves out the warnings that only repeat those, or the table of people who cross a barrier.
+ * @param {Foreseen} foreseen @returns {Element[]}
+ */
+export function previewWarnings(foreseen) {
+  const { lowers_coverage: losses = [], short_locks: locks = [], opening } = foreseen;
+  const isOpening = (/** @type {string} */ text) =>
+    opening && /^"[^"]*" (?:leaves|gets|may get|once the account) |^and \d+ more who leave/u.test(text);
+  const isListed = (/** @type {string} */ text) => [...losses, ...locks].some((part) => text.endsWith(part));
+  return [
+    ...losses.map(lossBanner),
+    ...locks.map((text) => warningBanner("WORM storage, " + text)),
+    ...warningsOf(foreseen)
+      .filter((text) => !isListed(text) && !isOpening(text))
+      .map(warningBanner),
+  ];
 }
+
+/**
+ * coverageNotes has the warnings of a preview, and what the approver of the change will see.
+ * @param {Foreseen} foreseen @returns {Element[]}
+ */
+export const coverageNotes = (foreseen) => [...previewWarnings(foreseen), effectView(foreseen.effect) ?? []].flat();
 
 /**
  * change sends a request after it has tried it with what_if, and after the user has agreed to any harm.
@@ -178,24 +208,17 @@ export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks
  * @param {Child} [request.note] is said first, and makes it ask
  * @param {boolean} [request.reason] it asks for one, which the log keeps
  * @param {(answer: any) => Child} [request.describe] instead of the console's reading of the answer
- * @param {(answer: any) => Child[]} [request.hints] are added if it asks anyway
  * @returns {Promise<any>} the answer, or false if the user has cancelled
  */
-export async function change({ method, path, body, query, title, verb, always, note, reason, describe, hints }) {
+export async function change({ method, path, body, query, title, verb, always, note, reason, describe }) {
   const foreseen = await send(method, path, body, { ...query, what_if: true });
   const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(
     Boolean,
   );
-  harm.push(...coverageNotes(describe ? { ...foreseen, effect: undefined } : foreseen));
-  if (typeof foreseen.messages === "number") {
-    harm.push(...removalNotes(foreseen));
-  }
+  harm.push(...(describe ? previewWarnings(foreseen) : coverageNotes(foreseen)));
   if (foreseen.needs_approval) {
     harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));
     verb = "Ask for approval";
-  }
-  if (hints && harm.length > 0) {
-    harm.push(...hints(foreseen));
   }
   if (reason || foreseen.needs_approval) {
     const fields = [{ name: "reason", help: "The audit log keeps it, with your name.", required: true }];
@@ -206,9 +229,4 @@ export async function change({ method, path, body, query, title, verb, always, n
     return false;
   }
   return send(method, path, body, query, foreseen);
-}
-
-/** @param {object} answer to a removal or its preview @returns what else the removal erases, and what it leaves */
-export function removalNotes(answer) {
-  return warningsOf(answer).map(removalWarning);
 }

@@ -6,8 +6,8 @@ import { fieldsOf } from "./described.js";
 import { linkButton, look, stamp } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { reload } from "./links.js";
-import { banner, card, count, done, heading, inform, number, plain, table } from "./parts.js";
-import { confirm, removalNotes } from "./preview.js";
+import { banner, card, count, done, heading, number, plain, table } from "./parts.js";
+import { confirm, previewWarnings } from "./preview.js";
 import { at, get, may, Problem, send } from "./request.js";
 import { erasureCard } from "./usererase.js";
 
@@ -62,17 +62,18 @@ const replacement = (v) => ({
 /**
  * remove sends a removal. If the messages have to be kept, the refusal says until when, and what can be done on this page.
  * @param {string} room @param {Values} body @param {import("./request.js").Query} query
+ * @param {object} [confirmed] its preview
  */
-async function remove(room, body, query) {
+async function remove(room, body, query, confirmed) {
   try {
-    return await send("POST", at`/rooms/${room}/messages/remove`, body, query);
+    return await send("POST", at`/rooms/${room}/messages/remove`, body, query, confirmed);
   } catch (e) {
     if (!(e instanceof Problem && e.rule === "H2")) {
       throw e;
     }
     const detail = e.message
       .replace(/\d{4}-\d\d-\d\dT[\d:]+Z/gu, (time) => spoken(time))
-      .replace("(message rm --hide)", "with “Only hide from users”");
+      .replace("from users instead", "$& with “Only hide from users”");
     throw new Problem({ detail });
   }
 }
@@ -84,12 +85,8 @@ async function remove(room, body, query) {
 export async function removeOne(room, id, preview) {
   const asks = await approvalsOn();
   const run = async (/** @type {Values} */ v) => {
-    const notes = removalNotes(await remove(room.id, { id, ...replacement(v) }, { reason: v.reason }));
-    const result = v.hide ? "The message is hidden from users." : "The message is removed.";
-    if (notes.length > 0) {
-      await inform(result, ...notes);
-    }
-    done(result);
+    await remove(room.id, { id, ...replacement(v) }, { reason: v.reason });
+    done(v.hide ? "The message is hidden from users." : "The message is removed.");
     return true;
   };
   return formDialog(
@@ -129,12 +126,13 @@ async function removeMany(v) {
   const all = (takesAll && Object.keys(which).length === 0) || undefined;
   const body = { ...which, all, ...replacement(v) };
   const asks = !v.hide && (await approvalsOn());
-  /** @type {Element[]} */
-  let notes = [];
+  /** @type {any} */
+  let preview;
+  /** @type {object | undefined} */
+  let confirmed;
   /** @returns {Promise<number[]>} */
   const foreseen = async () => {
-    const preview = await remove(v.room, body, { reason: v.reason, what_if: true });
-    notes = removalNotes(preview);
+    preview = await remove(v.room, body, { reason: v.reason, what_if: true });
     return preview.events
       .flatMap((/** @type {any} */ e) => (["messages_removed", "messages_hidden"].includes(e.kind) ? e.messages : []))
       .map((/** @type {any} */ m) => m.message_id);
@@ -169,7 +167,7 @@ async function removeMany(v) {
         "Their texts cannot be shown here.",
       ),
       rest,
-      ...notes,
+      ...previewWarnings(preview),
     ];
     if (
       !(await confirm(
@@ -183,8 +181,9 @@ async function removeMany(v) {
       return false;
     }
     agreed = String(ids);
+    confirmed = preview;
   }
-  const out = await remove(v.room, body, { reason: v.reason });
+  const out = await remove(v.room, body, { reason: v.reason }, confirmed);
   done(`${gone} ${count(out.messages, "message")} ${v.hide ? "in" : "from"} ${out.room}.`);
   reload();
   return true;

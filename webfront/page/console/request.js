@@ -2,6 +2,7 @@
 
 import { signInAgain } from "../client/signin/again.js";
 import { addFactorIfNeeded, manageFactors } from "../client/signin/factors.js";
+import { withoutCommands } from "./terminal.js";
 
 /** @typedef {Record<string, string | number | boolean | string[] | null | undefined> | URLSearchParams} Query */
 
@@ -14,10 +15,7 @@ import { addFactorIfNeeded, manageFactors } from "../client/signin/factors.js";
 
 /** @param {string} detail a text of the server @returns a sentence, without what is for the command line */
 export function sentence(detail) {
-  const text = detail
-    .replace(/ \((?:rule \w+|--reason)\)|, as in --encoding \S+|; an administrator can change that with `.*/gu, "")
-    .replace(/: see `parley review [^`]*`$/u, "")
-    .replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
+  const text = withoutCommands(detail).replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
   const capitalised = /^\S*[@_]/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
   return /[.!?]$/u.test(text) ? capitalised : capitalised + ".";
 }
@@ -210,14 +208,16 @@ export const second = {
 export const dialogs = {
   /** @type {(effects: string[]) => Promise<boolean>} */
   confirmLoss: async () => false,
+  /** @type {(warnings: string[]) => void} */
+  showWarnings: () => {},
 };
 
 /**
  * @typedef {{lowers_coverage?: string[]}} Preview an answer to what_if
- * @param {string[]} effects @param {Preview} [preview] @returns {boolean} whether the preview has each of the effects
+ * @param {string[]} effects @param {Preview} preview @returns {boolean} whether the preview has each of the effects
  */
 function hasShown(effects, preview) {
-  const shown = (preview?.lowers_coverage ?? []).map(sentence);
+  const shown = (preview.lowers_coverage ?? []).map(sentence);
   return effects.length > 0 && effects.every((effect) => shown.includes(sentence(effect)));
 }
 
@@ -228,28 +228,44 @@ const warnings = new WeakMap();
 export const warningsOf = (answer) => warnings.get(answer) ?? [];
 
 /**
+ * unseenWarnings returns those warnings of a change that the user has not read before agreeing to it.
+ * @param {object} answer @param {Preview} confirmed
+ */
+function unseenWarnings(answer, confirmed) {
+  const seen = [...warningsOf(confirmed), ...(confirmed.lowers_coverage ?? [])];
+  return warningsOf(answer).filter((text) => !seen.some((part) => text.endsWith(part)));
+}
+
+/**
  * send returns the answer to a change. It throws Waits if the change has only been asked for.
+ * It shows the warnings of a change; those of a preview are left to the caller.
  * A change with a loss is forced only after the server has listed the loss, and the user has agreed to that list.
  * @param {string} method @param {string} path @param {object} [body] @param {Query} [query]
  * @param {Preview} [confirmed] the preview that the user has read and agreed to
  * @returns {Promise<any>}
  */
-export async function send(method, path, body, query, confirmed) {
+export async function send(method, path, body, query = {}, confirmed = {}) {
   try {
     const response = await ask(method, path, { body, query });
     const answer = await response.json();
     warnings.set(answer, warningsIn(response.headers));
+    const unseen = unseenWarnings(answer, confirmed);
+    if (unseen.length > 0 && !("what_if" in query && query.what_if)) {
+      dialogs.showWarnings(unseen);
+    }
     return answer;
   } catch (e) {
     if (e instanceof Problem && e.code === "waits_for_approval") {
       await second.waits(e);
       throw new Waits();
     }
-    if (e instanceof Problem && e.code === "needs_force" && !(query && "force" in query)) {
+    if (e instanceof Problem && e.code === "needs_force" && !("force" in query)) {
       if (!hasShown(e.effects, confirmed) && !(await dialogs.confirmLoss(e.effects))) {
         throw new DOMException("The user has cancelled.", "AbortError");
       }
-      return send(method, path, body, { ...query, force: true }, confirmed);
+      const accepted = { lowers_coverage: e.effects };
+      warnings.set(accepted, warningsOf(confirmed));
+      return send(method, path, body, { ...query, force: true }, accepted);
     }
     // The form of a hold has its reason.
     const reason =

@@ -8,7 +8,21 @@ import { listSize, nameOfWho } from "./fields.js";
 import { form, formDialog } from "./form.js";
 import { offered } from "./frame.js";
 import { go, href, reload, remember } from "./links.js";
-import { action, bytes, card, done, facts, heading, link, number, paged, person, plain, when } from "./parts.js";
+import {
+  action,
+  bytes,
+  card,
+  done,
+  facts,
+  heading,
+  link,
+  number,
+  paged,
+  person,
+  plain,
+  separatorOf,
+  when,
+} from "./parts.js";
 import { change } from "./preview.js";
 import { get, may, Problem, some } from "./request.js";
 
@@ -41,6 +55,7 @@ import { get, may, Problem, some } from "./request.js";
  * @property {(o: any) => Child} removal what is lost with one
  * @property {(changed: Record<string, any>, o: any) => Child | Promise<Child>} [warning] what a change does that what_if cannot tell
  * @property {Record<string, any>} [force] parameters of a removal
+ * @property {(all: any[], signal: AbortSignal) => Promise<void>} [enrich] adds what other routes know of objects
  * @property {boolean} [lists] its objects have lists of principals
  */
 
@@ -53,18 +68,18 @@ export function whoLink(who) {
   if (page && who.exists && may("user.read")) {
     return link(nameOfWho(who), [page, who.principal.replace(/^\w+:/u, "")]);
   }
-  return who.kind === "user" && who.exists
-    ? person(who.principal, who.guest ? nameOfWho(who) : who.name)
-    : el("bdi", {}, nameOfWho(who));
+  return who.kind === "user" && who.exists ? person(who.principal, nameOfWho(who)) : el("bdi", {}, nameOfWho(who));
 }
 
 /**
  * whoList names the first entries of a list.
  * @param {import("./fields.js").Who[]} all @param {number} [most]
  */
-export const whoList = (all, most = 3) =>
-  all.length > 0 &&
-  el("span", {}, ...all.slice(0, most).flatMap((who, i) => [i > 0 && ", ", whoLink(who)]), all.length > most && ", …");
+export function whoList(all, most = 3) {
+  const separator = separatorOf(all.map((who) => who.name));
+  const links = all.slice(0, most).flatMap((who, i) => [i > 0 && separator, whoLink(who)]);
+  return all.length > 0 && el("span", {}, ...links, all.length > most && separator + "…");
+}
 
 /** @param {string} name @param {any} value @returns {Child} */
 function shown(name, value) {
@@ -115,8 +130,11 @@ export function resource(page, r) {
       ...r.columns,
     ];
     const find = (/** @type {Record<string, any>} */ filters) => {
-      const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
-        some(all, { ...r.listed, ...filters, ...detail(4), skip, result_size: size }, signal);
+      const load = async (/** @type {number} */ skip, /** @type {number} */ size) => {
+        const found = await some(all, { ...r.listed, ...filters, ...detail(4), skip, result_size: size }, signal);
+        await r.enrich?.(found.rows, signal);
+        return found;
+      };
       fill(
         results,
         paged(page.title, columns, load, Object.keys(filters).length > 0 ? "Nothing matches." : "There is none yet."),
@@ -185,7 +203,7 @@ export function resource(page, r) {
           done("Saved.");
         }
       } catch (e) {
-        if (!(e instanceof Problem && e.rule === "R13")) {
+        if (!(e instanceof Problem && ["R13", "D8"].includes(e.rule))) {
           throw e;
         }
         const { now, problem } = await collided(seen, fields);
@@ -226,6 +244,7 @@ export function resource(page, r) {
   /** @param {import("./frame.js").View} view */
   async function one({ main, parts, signal }) {
     const o = await get(pathOf(parts[0]), detail(wholeLists), signal);
+    await r.enrich?.([o], signal);
     const { edit, details } = settings(o, signal);
     const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(
       Boolean,

@@ -5,7 +5,7 @@ import { factorRule } from "./factors.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
 import { action, badge, card, heading, person, plain, refusal, secret, table, when } from "./parts.js";
-import { at, get, may, send, Waits } from "./request.js";
+import { at, get, may, Problem, send, Waits } from "./request.js";
 import { ask } from "./resource.js";
 import { newToken, revoke, tokenHint } from "./tokens.js";
 
@@ -34,6 +34,9 @@ export function editRoles(admin, has) {
   }
   const run = async (/** @type {any} */ values, /** @type {any} */ changed) => {
     const those = (/** @type {boolean} */ on) => Object.keys(known).filter((name) => changed[name] === on);
+    if (those(true).length + those(false).length === 0) {
+      throw new Problem({ detail: admin ? "no role was changed" : "choose at least one role" });
+    }
     const who = admin || (await get(at`/users/${values.admin}`)).user; // the API takes a bare name for one without an account
     return send("PATCH", at`/admins/${who}`, { roles: { add: those(true), remove: those(false) } });
   };
@@ -79,7 +82,15 @@ export const roles = {
     const ofAdmins = [
       {
         title: "Who",
-        cell: (a) => el("span", {}, person(a.admin), " ", a.configured && badge("In the configuration")),
+        cell: (a) =>
+          el(
+            "span",
+            {},
+            person(a.admin),
+            " ",
+            a.configured && badge("In the configuration"),
+            a.disabled && badge("Disabled", "bad"),
+          ),
       },
       { title: "Roles", cell: (a) => roleNames(a.roles) || "None" },
       {

@@ -1,11 +1,11 @@
 // Categories and rooms.
 
 import { el } from "../client/base/dom.js";
-import { labelOf } from "./described.js";
+import { formDialog } from "./form.js";
 import { action, badge, banner, bytes, card, count, link, number, paged, plain } from "./parts.js";
 import { change } from "./preview.js";
-import { at, get, may, self, some } from "./request.js";
-import { ask, resource, whoList } from "./resource.js";
+import { at, get, may, Problem, self, send, some } from "./request.js";
+import { finish, resource, whoList } from "./resource.js";
 import { expired, minimumRetention, promised } from "./retention.js";
 import { why } from "./why.js";
 
@@ -104,9 +104,12 @@ export const categories = resource(
   },
 );
 
+/** @type {Record<string, string>} as in the web client */
+const privacyNames = { closed: "Private", open: "Public", secret: "Secret" };
+
 const privacy = [
-  ["closed", "Closed: only members can enter"],
-  ["open", "Open: everybody whom the category allows"],
+  ["closed", "Private: only members can enter"],
+  ["open", "Public: everybody whom the category allows"],
   ["secret", "Secret: only members can see it"],
 ];
 
@@ -115,35 +118,42 @@ const marks = (r) =>
   el(
     "span",
     { class: "marks" },
-    badge(r.direct ? "Direct conversation" : labelOf(r.privacy)),
+    badge(r.direct ? "Direct conversation" : privacyNames[r.privacy]),
     r.type === "auditorium" && badge("Auditorium"),
     r.disabled && badge("Disabled", "bad"),
     r.frozen && badge("Frozen", "bad"),
   );
 
 /** @param {any} r */
-const takeOver = (r) =>
-  ask(
-    "Take over " + r.name,
+async function takeOver(r) {
+  /** @type {import("./fields.js").Field[]} */
+  const fields = [
+    { name: "manager", label: "New manager", suggest: "users", required: true },
     {
-      fields: [
-        { name: "manager", label: "New manager", suggest: "users", required: true },
-        {
-          name: "member",
-          label: "Also a member",
-          kind: "switch",
-          help: "A manager who is no member cannot read a closed or secret room.",
-        },
-      ],
-      values: { manager: plain(self.admin) },
-      submit: "Take over",
-      run: ({ manager, member }) => {
-        const body = { managers: { add: [manager] }, ...(member && { members: { add: [manager] } }) };
-        return change({ method: "PATCH", path: at`/rooms/${r.id}`, body, title: "Take over?", verb: "Take over" });
-      },
+      name: "member",
+      label: "Also a member",
+      kind: "switch",
+      help: "A manager who is no member cannot read a private or secret room.",
     },
-    "The room has a manager again.",
+  ];
+  const path = at`/rooms/${r.id}`;
+  const run = async (/** @type {Record<string, any>} */ { manager, member }) => {
+    const account = await get(at`/users/${manager}`);
+    if (!account.may_chat) {
+      const detail = `${plain(account.user)} is disabled or kept out by a policy, and so cannot manage a room`;
+      throw new Problem({ detail, field: "manager" });
+    }
+    const body = { managers: { add: [manager] }, ...(member && { members: { add: [manager] } }) };
+    return change({ method: "PATCH", path, body, title: "Take over?", verb: "Take over" });
+  };
+  const mayBeManager = await send("PATCH", path, { managers: { add: [self.admin] } }, { what_if: true }).then(
+    () => true,
+    () => false,
   );
+  const values = { manager: mayBeManager ? plain(self.admin) : "" };
+  const room = await formDialog("Take over " + r.name, { fields, values, submit: "Take over", run });
+  finish(room, room?.managed ? "The room has a manager again." : "Saved, but still nobody can manage the room.");
+}
 
 /** @param {string} yes @param {string} no @returns {Partial<import("./fields.js").Field>} */
 const either = (yes, no) => ({

@@ -3,7 +3,7 @@
 import { el } from "../client/base/dom.js";
 import { form } from "./form.js";
 import { card, inform, number, plain, table } from "./parts.js";
-import { confirm, removalNotes } from "./preview.js";
+import { confirm, previewWarnings } from "./preview.js";
 import { at, may, send } from "./request.js";
 
 /** @type {import("./parts.js").Column[]} */
@@ -14,7 +14,6 @@ const counted = [
 
 /** @param {any} answer */
 const lists = (answer) => [
-  ...removalNotes(answer),
   el("h3", {}, "What goes"),
   table("What goes", counted, answer.erased, ""),
   el("h3", {}, "What stays"),
@@ -26,10 +25,17 @@ async function erase(user, reason) {
   const path = at`/users/${user}/erase`;
   const preview = await send("POST", path, {}, { reason, what_if: true });
   const button = preview.needs_approval ? "Ask for approval" : "Erase for good";
-  if (!(await confirm(`Erase the texts of ${plain(preview.user)}?`, button, ...lists(preview)))) {
+  if (
+    !(await confirm(
+      `Erase the texts of ${plain(preview.user)}?`,
+      button,
+      ...previewWarnings(preview),
+      ...lists(preview),
+    ))
+  ) {
     return false;
   }
-  const answer = await send("POST", path, {}, { reason });
+  const answer = await send("POST", path, {}, { reason }, preview);
   await inform(`The pool erases the texts of ${plain(answer.user)}.`, ...lists(answer));
   return true;
 }

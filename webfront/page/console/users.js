@@ -4,6 +4,7 @@ import { el } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
 import { allowed } from "./described.js";
 import { factorsOfUser } from "./factors.js";
+import { addInvitations, fateOf, invitationBadge } from "./invitations.js";
 import { guestBanner, invite, inviteAgain, mayInviteGuests, withGuestRequests } from "./invite.js";
 import { reload } from "./links.js";
 import { action, badge, banner, card, facts, later, link, plain, secret, table, when } from "./parts.js";
@@ -30,6 +31,9 @@ function state(u) {
   if (u.may_chat && u.mail_refused) {
     return badge("Mail is refused", "bad");
   }
+  if (u.may_chat && u.invitation) {
+    return invitationBadge(u.invitation);
+  }
   if (u.may_chat) {
     return badge("Can chat", "good");
   }
@@ -46,7 +50,14 @@ function state(u) {
 /** @param {any} u @returns the state, and for a guest the end of the access */
 function marks(u) {
   const end = u.may_chat && u.guest_until && el("small", {}, "until ", when(u.guest_until));
-  return el("span", { class: "marks" }, state(u), u.guest_until && badge("Guest", "warn"), end);
+  return el(
+    "span",
+    { class: "marks" },
+    state(u),
+    u.bot_account && badge("Bot"),
+    u.guest_until && badge("Guest", "warn"),
+    end,
+  );
 }
 
 /** @param {any} u */
@@ -326,6 +337,7 @@ const accounts = resource(
     noun: "user",
     hint: "The people who can sign in.",
     lists: true,
+    enrich: addInvitations,
     listActions: () => [
       may("user.change") && action("Invite people", () => invite()),
       mayInviteGuests() && action("Invite a guest", () => invite("", {})),
@@ -393,6 +405,7 @@ const accounts = resource(
       bot: null,
       second_factors: null,
       mail_refused: null,
+      invitation: null,
       invitation_queued: null,
       guest_until: null,
     },
@@ -409,7 +422,7 @@ const accounts = resource(
         ),
       u.mail_refused &&
         banner("warn", `The last mail to ${u.email} was refused. Correct the address. The answer: ${u.mail_refused}`),
-      u.invitation_queued && banner("", "An invitation waits for the mail server."),
+      u.invitation && !u.mail_refused && banner(u.invitation.status === "failed" ? "warn" : "", fateOf(u.invitation)),
       u.directory &&
         banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
       may("user.change") && !mayChange(u) && banner("", "This user has a role. Only an administrator can change them."),

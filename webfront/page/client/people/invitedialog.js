@@ -91,12 +91,17 @@ export function inviteDialog({ how, text = "", guestRooms, guestTerms, peek, pos
     }
     turn++;
     list.readOnly = true;
+    send.setAttribute("aria-busy", "true");
+    progress.hidden = false;
     await invite().catch((e) => fill(said, e.message));
+    progress.hidden = true;
+    send.removeAttribute("aria-busy");
     list.readOnly = false;
   };
   list.required = true;
   const send = el("button", { type: "submit", class: "main" }, say("Invite"));
-  const buttons = [button(say("Close"), () => view.close()), send];
+  const progress = el("progress", { hidden: true, "aria-label": say("Invite people") });
+  const buttons = [progress, button(say("Close"), () => view.close()), send];
   const parts = [field, ...guests.parts, said, pending, invited];
   const view = dialog(say("Invite people"), parts, buttons, { onsubmit, class: "lasting" });
   list.value = text;
