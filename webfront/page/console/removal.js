@@ -2,7 +2,6 @@
 
 import { el } from "../client/base/dom.js";
 import { dayFields, endOf, spoken, startOf } from "./days.js";
-import { fieldsOf } from "./described.js";
 import { linkButton, look, stamp } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { reload } from "./links.js";
@@ -122,8 +121,7 @@ export function selectors(v) {
 async function removeMany(v) {
   const [verb, gone] = v.hide ? ["Hide", "Hid"] : ["Remove", "Removed"];
   const which = selectors(v);
-  const takesAll = fieldsOf("POST", "/rooms/{room}/messages/remove").some((field) => field.name === "all");
-  const all = (takesAll && Object.keys(which).length === 0) || undefined;
+  const all = Object.keys(which).length === 0 || undefined;
   const body = { ...which, all, ...replacement(v) };
   const asks = !v.hide && (await approvalsOn());
   /** @type {any} */
