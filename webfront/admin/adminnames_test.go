@@ -16,14 +16,14 @@ const (
 
 var tokenForAlice = fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9)
 
-func TestBareNameMeansTheAccount(t *testing.T) {
+func TestNamesOfAdministrators(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:bob", giveAuditor)
 	for name, who := range map[string]event.Principal{
-		"alice":      event.UserPrincipal("alice@contoso.test"),
-		"bob":        "admin:bob", // it exists, so scripts mean it
-		"monitoring": "admin:monitoring",
+		"alice@contoso.test": event.UserPrincipal("alice@contoso.test"),
+		"bob":                "admin:bob", // it exists, so scripts mean it
+		"monitoring":         "admin:monitoring",
 	} {
 		for _, got := range []adminapi.Admin{
 			want[adminapi.Admin](f, 200, "PATCH", "/admins/"+name, giveAuditor),
@@ -37,23 +37,20 @@ func TestBareNameMeansTheAccount(t *testing.T) {
 	}
 }
 
-// An operator who meant a script must learn that a chat account got the roles.
-func TestBareNameOfAnAccountWarns(t *testing.T) {
+// An operator who meant a script must not give a chat account the roles.
+func TestBareNameOfAnAccountIsRefused(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	for name, wantWarning := range map[string]bool{"alice": true, "alice@contoso.test": false, "monitoring": false} {
-		w := f.do("PATCH", "/admins/"+name, giveAuditor)
-		warnings := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
-		if w.Code != 200 || strings.Contains(warnings, "means the chat account") != wantWarning {
-			t.Errorf("%s: status %d, warnings %q", name, w.Code, warnings)
-		}
+	detail := want[adminapi.Problem](f, 400, "PATCH", "/admins/alice", giveAuditor).Detail
+	if !strings.Contains(detail, "admin:alice") || !strings.Contains(detail, "alice@contoso.test") {
+		t.Error(detail)
 	}
 }
 
 func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
 	refusal := want[adminapi.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
 	for _, command := range []string{"parley admin set admin:alice --roles-add", "parley admin token new admin:alice"} {
 		if !strings.Contains(refusal.Detail, command) {
@@ -81,24 +78,12 @@ func TestRoleOfANamesake(t *testing.T) {
 	f.town()
 	want[adminapi.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"admin:alice","sha256":"%064d"}`, 1))
 	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
-	p := want[adminapi.Problem](f, 404, "PATCH", "/admins/alice", takeAuditor)
+	p := want[adminapi.Problem](f, 400, "PATCH", "/admins/alice", takeAuditor)
 	if !strings.HasSuffix(p.Detail, "alice@contoso.test") {
 		t.Error(p.Detail)
 	}
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:alice", giveAuditor)
+	want[adminapi.Problem](f, 400, "PATCH", "/admins/alice", takeAuditor)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:alice", takeAuditor)
 	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", takeAuditor)
-}
-
-// If both have roles, "alice" means admin:alice, and the answer says that the account keeps its roles.
-func TestChangeOfANamesakeWarns(t *testing.T) {
-	f := newFixture(t)
-	f.town()
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
-	for name, wantWarning := range map[string]bool{"alice": true, "admin:alice": false} {
-		want[adminapi.Admin](f, 200, "PATCH", "/admins/admin:alice", giveAuditor)
-		w := f.do("PATCH", "/admins/"+name, takeAuditor)
-		warnings := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
-		if w.Code != 200 || strings.Contains(warnings, "keeps its roles") != wantWarning {
-			t.Errorf("%s: status %d, warnings %q", name, w.Code, warnings)
-		}
-	}
 }

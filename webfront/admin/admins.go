@@ -3,7 +3,6 @@ package admin
 import (
 	"context"
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -79,6 +78,21 @@ func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error
 	return p, nil
 }
 
+// unambiguousAdmin is adminName, but refuses a bare NAME that may mean the account NAME. It does not if admin:NAME
+// exists and the account has no role.
+func (a *API) unambiguousAdmin(s *chat.State, name string) (event.Principal, error) {
+	p, err := a.adminName(s, name)
+	if err != nil || strings.ContainsAny(name, "@:") {
+		return p, err
+	}
+	account, _ := objects.Address(s, name) // a name that is no address has no account
+	if _, exists := s.User(account); !exists || a.admins(s)[p] && s.AdminRoles(account) == 0 {
+		return p, nil
+	}
+	return "", chat.Refuse(chat.CodeInvalid, "%q is ambiguous, so nothing was changed. For an administrator without "+
+		"an account, such as a script, write %s. For the chat account, write %s", name, p, account.Address())
+}
+
 func (a *API) showAdmin(s *chat.State, p event.Principal) adminapi.Admin {
 	out := adminapi.Admin{Admin: p, Roles: names(s.AdminRoles(p))}
 	if _, hasAccount := s.User(p); hasAccount {
@@ -141,7 +155,7 @@ func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.AdminChange) error {
 	s, name := a.Pool.State(), strings.TrimSpace(r.PathValue("admin"))
-	p, err := a.adminOrAccount(s, name)
+	p, err := a.unambiguousAdmin(s, name)
 	if err != nil {
 		return err
 	}
@@ -149,21 +163,6 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	cmd, err := changeRoles(core.CallerOf(r), p, shown.Roles, c.Roles)
 	if err != nil {
 		return err
-	}
-	account, err := objects.Address(s, name)
-	if err == nil && account != p && s.AdminRoles(account) != 0 {
-		const hint = "to change the roles of the account, give its whole address"
-		if len(shown.Roles) == 0 && cmd.Roles == 0 {
-			return chat.Refuse(chat.CodeNotFound, "there is no administrator %s; %s, %s",
-				p, hint, account.Address()).About(p)
-		}
-		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
-	}
-	if err == nil && account == p && !strings.Contains(name, "@") {
-		const warning = "%+q means the chat account %+q, so this changes what its user may do in the console; " +
-			"for an administrator without an account, such as a script, write %+q"
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(warning, name, p.Address(), "admin:"+name))
 	}
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)

@@ -178,10 +178,6 @@ func TestComplianceConfigurationArchives(t *testing.T) {
 		return nil
 	}
 	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"adapter_type":"lyncxml","adapter_output_directory":"/dev/null"}`)
-	other := want[objects.Compliance](f, 201, "POST", "/compliance", `{"identity":"site:elsewhere","adapter_type":"lyncxml","adapter_output_directory":"/dev/null"}`)
-	if other.Feed != "" {
-		t.Errorf("the configuration of another site: %+v", other)
-	}
 	set := want[objects.Compliance](f, 200, "PATCH", "/compliance/global", `{"adapter_type":"lyncxml","adapter_output_directory":"/a"}`)
 	feed := want[adminapi.Feed](f, 200, "GET", "/feeds/"+set.Feed, "")
 	if feed.Adapter != "lyncxml" || feed.Options["dir"] != "/a" {

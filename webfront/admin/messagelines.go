@@ -78,11 +78,12 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	core.WarnOfStrangers(w, l.state, people.People)
 	if l.search {
 		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
-		if err := core.ReadOperators(w, r, &l.anybody.Query); err != nil {
-			return err
-		}
+		err = core.ReadOperators(w, &l.anybody.Query)
 	} else {
-		core.WarnOfOperators(w, q.Filter, filterHasNoOperators)
+		err = core.CheckPlainWords(w, q.Filter, q.MatchClause != "", filterHasNoOperators)
+	}
+	if err != nil {
+		return err
 	}
 	l.typed = l.anybody.Query.Text
 	audience := core.Audience{State: l.state, People: people, Rooms: l.roomIDs(), Since: l.anybody.Query.From}

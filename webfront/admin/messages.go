@@ -193,7 +193,9 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
-	core.WarnOfOperators(w, c.Filter, filterHasNoOperators)
+	if err := core.CheckPlainWords(w, c.Filter, c.MatchClause != "", filterHasNoOperators); err != nil {
+		return err
+	}
 	if c.EndDate != "" && sel.Query.To == 0 { // what a time that is not set becomes in many programs
 		return chat.Refuse(chat.CodeInvalid, "end_date=%q is the time 0, which would mean no limit; give a later time",
 			c.EndDate)

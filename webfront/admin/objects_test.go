@@ -36,6 +36,7 @@ func TestEveryObject(t *testing.T) {
 		t.Run(strings.Trim(o.path, "/"), func(t *testing.T) {
 			f := newFixture(t)
 			want[objects.Category](f, 201, "POST", "/categories", `{"name":"General"}`)
+			want[adminapi.PoolInfo](f, 200, "PATCH", "/pool", `{"site":"S"}`)
 			before := f.head()
 			want[adminapi.WhatIf](f, 200, "POST", o.path+"?what_if=true", o.create)
 			if f.head() != before {

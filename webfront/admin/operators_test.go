@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/desk"
@@ -50,17 +51,20 @@ func TestSearchWithOperators(t *testing.T) {
 		f.finds(filter("merger OR takeover")+"&match_clause=all", literal)
 	}
 	for _, route := range []string{"/messages", "/messages/page"} {
-		for _, bad := range []string{"(merger OR takeover", "a OR b NEAR c", "merger OR NOT lunch"} {
-			f.expectWarning("in the query", "searched for as plain words", "GET", route+filter(bad), "")
+		for bad, cause := range map[string]string{"(merger OR takeover": "not closed", "(merger": "not closed",
+			"a OR b NEAR c": "NEAR is not", "merger OR NOT lunch": "only narrows", "merger W/5 lunch": "W/5 is not",
+			"merger -lunch": "-lunch is a notation", "heron\nmerger~2": "merger~2 is a notation",
+			"heron, an osprey": "may separate terms"} {
+			got := f.refused(400, chat.CodeInvalid, "GET", route+filter(bad), "")
+			if !strings.Contains(got.Detail, cause) {
+				t.Errorf("%q is refused with %q, want %q", bad, got.Detail, cause)
+			}
 		}
 		f.refused(400, chat.CodeInvalid, "GET", route+filter("a OR b")+"&match_clause=boolean", "")
 		for query, warning := range map[string]string{
 			filter("merger takeover"):                          "",
 			filter("do NOT share"):                             `with "do" and without "share"`,
 			filter("merger OR takeover") + "&match_clause=all": "OR is taken as text",
-			filter("merger NEAR takeover"):                     "NEAR is not an operator",
-			filter("(merger"):                                  "not closed",
-			filter("merger -lunch"):                            "write NOT",
 		} {
 			if got := f.warningsOf(route + query); !strings.Contains(got, warning) || warning == "" && got != "" {
 				t.Errorf("%s%s warns %q, want %q", route, query, got, warning)
@@ -69,15 +73,30 @@ func TestSearchWithOperators(t *testing.T) {
 	}
 }
 
-func TestSentencesAndCodeAreFoundWithAWarning(t *testing.T) {
+func TestSentencesAndCodeNeedQuotesOrAMatchClause(t *testing.T) {
 	p := newPlace(t, true)
 	for _, text := range []string{"DO NOT MERGE", "make && install", "(see above", `5 " disk`, "Portland OR"} {
 		p.say("alice", text)
-		p.finds(filter(text), text)
-		if got := p.warningsOf("/messages" + filter(text)); !strings.Contains(got, "as plain words") {
-			t.Errorf("%s warns %q", text, got)
+		p.refused(400, chat.CodeInvalid, "GET", "/messages"+filter(text), "")
+		p.finds(filter(text)+"&match_clause=all", text)
+		if !strings.Contains(text, `"`) {
+			p.finds(filter(`"`+text+`"`), text)
 		}
 	}
+	p.refused(400, chat.CodeInvalid, "GET", "/messages"+filter("make OR see")+"&case_sensitive=true", "")
+}
+
+// Release 0.7 stored such terms.
+func TestStoredTermsWithAnotherNotationAreStillExported(t *testing.T) {
+	p := newPlace(t, true)
+	const terms = "pump and dump"
+	p.say("alice", terms)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"rooms":["Desk"]}`)
+	officer := chat.Origin{By: "admin:other", Trusted: true}
+	p.pool.Must(t, officer, &chatcmd.SetHoldTerms{Hold: "case", Terms: terms})
+	want[any](p.fixture, 200, "GET", "/case/count?hold=case", "")
+	p.refused(400, chat.CodeInvalid, "GET", "/case/count"+filter(terms), "")
+	p.refused(400, chat.CodeInvalid, "PUT", "/holds/case/terms", `{"terms":"pump -dump"}`)
 }
 
 func TestSearchWithAList(t *testing.T) {
@@ -101,7 +120,6 @@ func TestSearchWithAList(t *testing.T) {
 		f.finds(filter("heron\nosprey") + "&match_clause=all")
 	}
 	for _, route := range []string{"/messages", "/messages/page"} {
-		f.expectWarning("in the query", "as one term", "GET", route+filter("heron, an osprey"), "")
 		f.refused(400, chat.CodeInvalid, "GET", route+filter("heron\n(osprey"), "")
 	}
 }
@@ -132,11 +150,10 @@ func TestFilterHasNoOperators(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "the merger")
 	p.say("alice", "merger or takeover")
-	got := p.warningsOf("/rooms/Desk/messages" + filter("merger OR takeover"))
+	p.refused(400, chat.CodeInvalid, "GET", "/rooms/Desk/messages"+filter("merger OR takeover"), "")
+	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"merger OR takeover","remove":true}`)
+	got := p.takes(1, rm, `{"filter":"merger OR takeover","match_clause":"all","remove":true}`)
 	if !strings.Contains(got, "OR is taken") {
-		t.Errorf("the preview warns %q", got)
-	}
-	if got := p.takes(1, rm, `{"filter":"merger OR takeover","remove":true}`); !strings.Contains(got, "OR is taken") {
 		t.Errorf("the removal warns %q", got)
 	}
 	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"a OR merger","match_clause":"boolean"}`)

@@ -44,6 +44,7 @@ func TestDoubtfulTermsAreNamed(t *testing.T) {
 		}
 	}
 	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"operators":true}`)
+	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"terms":["fine","bribe W/5 paid"]}`)
 	p.expectWarning("also matches", "!she'll", "PUT", promises, `{"terms":["shell","ill","!I'll"]}`)
 }
 

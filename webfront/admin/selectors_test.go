@@ -177,10 +177,7 @@ func TestRepeatedParametersAreNotDropped(t *testing.T) {
 	if total := w.Header().Get("Parley-Total"); total != "2" {
 		t.Errorf("%s rooms: %s", total, w.Body)
 	}
-	w = f.do("PATCH", "/rooms/Lobby", `{"members":{"add":["alice"],"add":["bob"]}}`)
-	if w.Code != 200 || !strings.Contains(w.Header().Get(adminapi.WarningHeader), `"add" is given twice`) {
-		t.Errorf("a repeated field: %d %v", w.Code, w.Header())
-	}
+	f.refused(400, chat.CodeInvalid, "PATCH", "/rooms/Lobby", `{"members":{"add":["alice"],"add":["bob"]}}`)
 }
 
 func TestRemovalOfSeveralIDsIsOneChange(t *testing.T) {

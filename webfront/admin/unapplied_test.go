@@ -1,16 +1,32 @@
 package admin_test
 
-import "testing"
+import (
+	"testing"
 
-func TestSettingsThatAreOnlyStoredGetAWarning(t *testing.T) {
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+func TestSettingsWithoutEffectAreRefused(t *testing.T) {
 	f := newFixture(t)
-	const stored = "stored but not applied"
-	f.expectWarning(stored, "stylesheet", "PATCH", "/compliance/global", `{"custom_configuration":"<xsl/>"}`)
-	f.expectWarning(stored, "", "PATCH", "/compliance/global", `{"custom_configuration":""}`)
-	f.expectWarning("archives nothing", "XML", "PATCH", "/compliance/global", `{"adapter_type":"Akonix"}`)
-	f.expectWarning(stored, "site:paris", "POST", "/policies?what_if=true", `{"identity":"site:Paris"}`)
-	f.expectWarning(stored, "pool:other.test", "POST", "/policies", `{"identity":"pool:other.test"}`)
-	f.expectWarning(stored, "", "POST", "/policies", `{"identity":"user:traders"}`)
+	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"custom_configuration":"<xsl/>"}`)
+	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"adapter_type":"Akonix"}`)
+	f.expectWarning("archives nothing", "XML", "PATCH", "/compliance/global", `{"adapter_type":"lyncxml"}`)
+	for _, path := range []string{"/policies", "/policies?what_if=true", "/configurations", "/compliance"} {
+		f.refused(400, chat.CodeInvalid, "POST", path, `{"identity":"site:Paris"}`)
+		f.refused(400, chat.CodeInvalid, "POST", path, `{"identity":"pool:other.test"}`)
+	}
 	want[any](f, 200, "PATCH", "/pool", `{"site":"Paris"}`)
-	f.expectWarning(stored, "", "POST", "/policies", `{"identity":"site:Paris"}`)
+	want[any](f, 201, "POST", "/policies", `{"identity":"site:Paris"}`)
+}
+
+func TestImportedSettingsWithoutEffectAreNoObstacle(t *testing.T) {
+	f := newFixture(t)
+	info := event.ComplianceInfo{AdapterType: "Akonix", CustomConfiguration: "<xsl/>", RunInterval: 15 * 60e9}
+	importer := chat.Origin{By: "admin:other", Trusted: true}
+	for _, scope := range []event.Scope{"pool:contoso.test", "site:paris"} {
+		f.pool.Must(t, importer, &chat.SetCompliance{Scope: scope, Info: info, Create: true})
+	}
+	want[any](f, 200, "PATCH", "/compliance/pool:contoso.test", `{"add_user_details":true}`)
+	want[any](f, 200, "DELETE", "/compliance/site:paris", "")
 }

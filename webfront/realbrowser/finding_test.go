@@ -193,8 +193,9 @@ func TestFindingMessages(t *testing.T) {
 		olivia := openConsole(t, p, "Olivia")
 		olivia.devTools("Emulation.setTimezoneOverride", cairo, nil)
 		olivia.visit("#/search")
+		olivia.quiet = true
 		olivia.enter(labelled("//main", "Words"), "tide from: bob"+enterKey)
-		olivia.find(`//main//p[starts-with(., "“from:” was searched for as a word.")]`)
+		olivia.find(`//main//*[@role="alert"][contains(., "from: is a notation of other search tools")]`)
 		olivia.run(nil, `for (const field of document.querySelectorAll("main [type=date]")) field.value = "2024-10-31"`)
 		olivia.call("POST", "/element/"+olivia.find(labelled("//main", "Words"))+"/clear", nil, nil)
 		olivia.enter(labelled("//main", "Words"), "tide"+enterKey)

@@ -32,7 +32,7 @@ func TestGuest(t *testing.T) {
 	suite.Long(t)
 	p := start(t)
 	p.sandbox(t)
-	p.verb(t, "admin", "set", "alice", "--roles-add", "administrator")
+	p.verb(t, "admin", "set", "alice@contoso.test", "--roles-add", "administrator")
 	p.verb(t, "category", "new", "Clients", "--guests", "--allowed-members-add", "*", "--direct-conversations")
 	for _, room := range []string{"Acme", "Acme legal"} {
 		p.verb(t, "room", "new", room, "--category", "Clients", "--members-add", "bob", "--managers-add", "bob")

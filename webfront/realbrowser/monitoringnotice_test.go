@@ -17,7 +17,7 @@ func TestNoticeOfMonitoring(t *testing.T) {
 	shown := func(text string) string { return `//div[@class="notice-text"][not(*)][.="` + text + `"]` }
 	p := start(t)
 	p.sandbox(t)
-	p.verb(t, "admin", "set", "alice", "--roles-add", "administrator")
+	p.verb(t, "admin", "set", "alice@contoso.test", "--roles-add", "administrator")
 	alice := open(t, p.driver, p.page(1)+"admin", "en")
 	alice.quiet = true // the browser reports refusals as errors
 	alice.click(`//button[.="Alice"]`)

@@ -288,11 +288,11 @@ func createChangeAndRemove(w *world) {
 		`POST /policies {"identity":"NAME","enable_persistent_chat":true}`,
 		`POST /policies/grant {"users":["officer"],"policy":"NAME"}`,
 		`DELETE /policies/NAME?force=true`,
-		`POST /configurations {"identity":"site:NAME","default_chat_history":20}`,
-		`DELETE /configurations/site:NAME`,
-		`POST /compliance {"identity":"site:NAME","adapter_output_directory":"/nowhere"}`,
-		`DELETE /compliance/site:NAME`,
 		`PATCH /pool {"site":"head-office"}`,
+		`POST /configurations {"identity":"site:head-office","default_chat_history":20}`,
+		`DELETE /configurations/site:head-office`,
+		`POST /compliance {"identity":"site:head-office","adapter_output_directory":"/nowhere"}`,
+		`DELETE /compliance/site:head-office`,
 	}
 	for _, request := range requests {
 		w.sendWithPreview("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("object", w.step.number)))

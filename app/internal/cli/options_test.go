@@ -185,7 +185,8 @@ func TestEmptyOptionsStillClearSettingsAndFilters(t *testing.T) {
 		v := tableVerb(words)
 		setsOrShows := v != nil && (!v.Changes() || v.Name() == "set" || v.Name() == "new") || config.IsKeyFlag(f)
 		isGlobal := c.Root().PersistentFlags().Lookup(f.Name) == f
-		if isGlobal || f.Value.Type() == "bool" || !setsOrShows && !shell.ExplainsEmpty(f.Usage) {
+		isCustodians := words == "hold set" && f.Name == "user"
+		if isGlobal || isCustodians || f.Value.Type() == "bool" || !setsOrShows && !shell.ExplainsEmpty(f.Usage) {
 			return
 		}
 		if code, said := p.run(c, "--"+f.Name, ""); code != 0 || said != "" {
@@ -199,16 +200,18 @@ func TestValuesThatLookLikeOptions(t *testing.T) {
 	for _, c := range []struct {
 		words   string
 		args    []string
-		warning string
+		refusal string
 	}{
-		{"message search", []string{"--filter", "--json"}, "--filter takes --json as its value"},
-		{"room set", []string{"Desk", "--topic", "--force=true is banned"}, "--topic takes --force as its value"},
+		{"message search", []string{"--filter", "--json"}, "--filter has no value before --json"},
+		{"case export", []string{"--purpose", "--selected-only"}, "write --purpose=--selected-only"},
+		{"case export", []string{"--purpose=--selected-only"}, ""},
+		{"room set", []string{"Desk", "--topic", "--force=true is banned"}, "--topic has no value before --force"},
 		{"room set", []string{"Desk", "--topic", "-- closed --"}, ""},
 		{"message rm", []string{"Desk", "--filter", "--token=abc", "--replace-message", "--removed--"}, ""},
 		{"message search", []string{"--", "--filter", "--json"}, ""},
 	} {
 		code, said := p.run(find(p.root, c.words), c.args...)
-		if code != 0 || !strings.Contains(said, c.warning) || c.warning == "" && said != "" {
+		if (code == 0) != (c.refusal == "") || !strings.Contains(said, c.refusal) || code == 0 && said != "" {
 			t.Errorf("%s %q: exit code %d: %s", c.words, c.args, code, said)
 		}
 	}
@@ -229,7 +232,7 @@ func TestEmptyValueWithoutAMeaningIsRefused(t *testing.T) {
 	}
 }
 
-func TestNoRepeatedOptionLosesAValueSilently(t *testing.T) {
+func TestNoRepeatedOptionLosesAValue(t *testing.T) {
 	eachOption(t, addNewcomer, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		first, second := twoValues(words, f)
 		names := []string{f.Name}
@@ -242,8 +245,8 @@ func TestNoRepeatedOptionLosesAValueSilently(t *testing.T) {
 			code, said := p.run(c, "--"+name+"="+first, "--"+f.Name+"="+second)
 			kept := f.Value.String()
 			addsUp := strings.Contains(kept, first) && strings.Contains(kept, second)
-			warns := strings.Contains(said, "warning: --"+f.Name+" is given 2 times")
-			if code != 0 || addsUp == warns {
+			isRefused := code == shell.ExitUsage && strings.Contains(said, "--"+f.Name+" takes one value")
+			if addsUp == isRefused || addsUp && code != 0 {
 				t.Errorf("%s --%s --%s: exit code %d, value %q: %s", words, name, f.Name, code, kept, said)
 			}
 		}

@@ -120,7 +120,7 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 // textFlag is the value of an option. The help shows kind as the type of the value.
 type textFlag struct {
 	kind  string
-	many  bool // the option may be repeated; otherwise the last value counts
+	many  bool // the option may be repeated with other values
 	texts []string
 }
 

@@ -108,10 +108,6 @@ func (p *People) replaceTable(ended, next *peopleTable) *peopleTable {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("the column %q is ignored; did you mean enabled?", name))
 		}
 	}
-	if ended.unclearCells > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s; such people count as active (%s). Write active or disabled",
-			ended.firstUnclear, plain.Count(ended.unclearCells, "cell")))
-	}
 	return next
 }
 
@@ -146,10 +142,6 @@ type peopleTable struct {
 	table
 	text      string // of the header
 	separator rune
-
-	unclearCells int // of the stateColumns
-	firstUnclear string
-	absentState  string // the unclear cell of the present row that says that its person is away
 }
 
 // peopleColumns are those of a table without distinguished names that ReadPeople looks at.
@@ -168,7 +160,7 @@ func newPeopleTable(line string) *peopleTable {
 		return nil
 	}
 	names, _ := sheet.Cells(line, separator) // SeparatorOf has read them
-	t := &peopleTable{text: line, separator: separator}
+	t := &peopleTable{table: table{refusesUnclearMarks: true}, text: line, separator: separator}
 	t.head, t.in = newHeader(names), &reading{o: new(Options), r: new(bounded), tree: newTree()}
 	for i, column := range t.head.columns {
 		if !t.hasEntries() && !slices.Contains(peopleColumns, column) {
@@ -179,15 +171,6 @@ func newPeopleTable(line string) *peopleTable {
 	if !t.hasEntries() && !slices.ContainsFunc([]string{"address", "email", colProxy, colLogin}, t.has) {
 		return nil
 	}
-	t.unclearState = func(line uint32, column, value string) {
-		if absence.MatchString(plainName(value)) {
-			t.absentState = value
-			return
-		}
-		if t.unclearCells++; t.unclearCells == 1 {
-			t.firstUnclear = fmt.Sprintf("line %d: %.40q in the column %.40q is not understood", line, value, column)
-		}
-	}
 	return t
 }
 
@@ -197,7 +180,6 @@ func (t *peopleTable) read(line *Line) error {
 	if err != nil {
 		return err
 	}
-	t.absentState = ""
 	row, skip, err := t.importRow(cells, uint32(line.Number))
 	switch {
 	case err != nil:
@@ -207,9 +189,6 @@ func (t *peopleTable) read(line *Line) error {
 		return nil
 	case row.Remove || row.Has&bulk.HasEnabled != 0 && !row.Enabled:
 		line.Skipped = "the list marks this person as disabled"
-	case t.absentState != "":
-		line.Skipped = fmt.Sprintf("the list gives this person the state %.40q; to invite them, write active",
-			t.absentState)
 	case skip == NoAddress:
 		return errors.New("the row has no mail address")
 	default:

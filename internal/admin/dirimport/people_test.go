@@ -146,7 +146,6 @@ otto@x.test,Otto,False,2026-12-20T10:00:00.000Z,False,
 omar@x.test,Omar,False,,False,True
 `,
 	"states that disagree": "Email,Full name,Enabled,Status\nann@x.test,Ann Lee,yes,Active\no@x.test,O,no,Active\n",
-	"an unclear mark":      "Email,Full name,Archived\nann@x.test,Ann Lee,not yet\n",
 	"Microsoft's template": `Username,First name,Last name,Display name,Alternate email address,Address,City
 ann@x.test,Ann,Lee,Ann Lee,ann@home.test,1 Microsoft way,Redmond
 `,
@@ -217,36 +216,22 @@ func TestSignInNameIsTheAccountAndPrimaryProxyTheMailbox(t *testing.T) {
 	want(t, read(t, FormatCSV, text, existing), "2 user Address=cm@t.test\n3 user Address=bo@x.test")
 }
 
-// Release 0.6 invited these people, so they are not refused.
-func TestUnclearStatesAreWarnedOf(t *testing.T) {
-	for text, warning := range map[string]string{
-		"Name,Email,Status\nAnn Lee,ann@x.test,Part-time": `line 2: "Part-time" in the column "Status"`,
-		"Name,Email,Deleted\nAnn Lee,ann@x.test,soon":     `"soon" in the column "Deleted"`,
-		"Name,Email,Enabeld\nAnn Lee,ann@x.test,False":    "did you mean enabled?",
-	} {
-		got := strings.Join(ReadPeople(text).Warnings, "\n")
-		if peopleIn(text) != annLee || !strings.Contains(got, warning) {
-			t.Errorf("%q is read as %q, with the warning %q", text, peopleIn(text), got)
-		}
+func TestMisspeltColumnOfStatesIsWarnedOf(t *testing.T) {
+	got := strings.Join(ReadPeople("Name,Email,Enabeld\nAnn Lee,ann@x.test,False").Warnings, "\n")
+	if !strings.Contains(got, "did you mean enabled?") {
+		t.Errorf("the warnings are %q", got)
 	}
 }
 
-func TestAbsentPeopleAreSkipped(t *testing.T) {
-	for _, state := range []string{"Not suspended", "Back from leave", "Leaving in June", "Part-time"} {
-		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state)
-		if list.Lines[0].Skipped != "" || len(list.Warnings) != 1 {
-			t.Errorf("%s: %+v", state, list)
+func TestRowWithAnUnknownStateIsRefused(t *testing.T) {
+	for _, c := range [][2]string{{"Status", "Offer withdrawn"}, {"Status", "On leave"}, {"Status", "Pending"},
+		{"Deleted", "soon"}, {"Archived", "not yet"}, {"Enabled", "perhaps"}} {
+		lines := ReadPeople("Name,Email," + c[0] + "\nBo,bo@x.test," + c[1] + "\nAnn Lee,ann@x.test,").Lines
+		if bad := lines[0]; bad.Err == nil || !strings.Contains(bad.Err.Error(), c[1]) || len(bad.People) > 0 {
+			t.Errorf("%s: %+v", c, bad)
 		}
-	}
-	for _, state := range []string{"On leave", "ON_LEAVE", "OnLeave", "Parental Leave", "Left in May", "Ex-employee",
-		"Elternzeit", "Ehemalige"} {
-		list := ReadPeople("Name,Email,Status\nBo,bo@x.test," + state + "\nAnn Lee,ann@x.test,External")
-		absent, present := list.Lines[0], list.Lines[1]
-		if !strings.Contains(absent.Skipped, state) || present.Skipped != "" {
-			t.Errorf("%s: %+v", state, list.Lines)
-		}
-		if len(list.Warnings) != 1 || !strings.Contains(list.Warnings[0], `"External"`) {
-			t.Errorf("%s: the warnings are %q", state, list.Warnings)
+		if good := lines[1]; good.Err != nil || len(good.People) != 1 {
+			t.Errorf("after %s: %+v", c, good)
 		}
 	}
 }

@@ -4,7 +4,6 @@ package dirimport
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -23,13 +22,6 @@ var (
 		inaktiv deaktiviert gesperrt ausgeschieden`)
 	guestStates = strings.Fields("guest singlechannelguest multichannelguest")
 )
-
-// absence matches an unknown state, in the form of plainName, that begins by saying that somebody is away or gone.
-// "On leave" does, and "Back from leave" does not.
-var absence = regexp.MustCompile(`^(on)?((parental|maternity|paternity|sick|unpaid|garden|gardening)?leave|` +
-	`sabbatical|furlough)|^(left|former|exemployee|exstaff|inactive|notactive|absent|suspended|disabled|terminated|` +
-	`dismissed|resigned|retired|deceased|beurlaubt|freigestellt|(in)?elternzeit|(im)?mutterschutz|ruhend|ehemalig|` +
-	`ausgetreten|ausgeschieden)`)
 
 // status reads the state of an account.
 func status(row *chat.ImportRow, value string) error {
@@ -69,7 +61,7 @@ func (t *table) gone(row *chat.ImportRow, value string) error {
 	switch {
 	case isGone, len(userinput.Days(value)) > 0:
 		setEnabled(row, false)
-	case err != nil && t.unclearState != nil:
+	case err != nil && t.refusesUnclearMarks:
 		return err
 	case err != nil:
 		t.in.note(row.Line, "a mark of a deleted, archived or blocked account that is not understood, and is ignored",

@@ -91,8 +91,8 @@ type table struct {
 	head  *header
 	spare []attribute // reused memory of the last entry
 	short *RowError   // error for the last row if it has fewer cells than the header
-	// unclearState, if set, is told of a cell of the stateColumns that is not understood, which is then no error.
-	unclearState func(line uint32, column, value string)
+	// refusesUnclearMarks makes an error of a cell of colGone that is not understood.
+	refusesUnclearMarks bool
 }
 
 // stateColumns say whether an account may be used.
@@ -271,10 +271,7 @@ func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip stri
 			}
 		}
 		said[column] = cmp.Or(value, said[column])
-		switch err := t.cell(&row, column, value); {
-		case err != nil && t.unclearState != nil && slices.Contains(stateColumns, column):
-			t.unclearState(line, t.head.names[i], value)
-		case err != nil:
+		if err := t.cell(&row, column, value); err != nil {
 			return row, "", fmt.Errorf("%s: %w", t.head.names[i], err)
 		}
 	}

@@ -24,8 +24,6 @@ const (
 // List is what somebody has typed or pasted to search for. It finds what any of its terms finds.
 type List struct {
 	Terms []string // each is a query of its own: words, phrases and operators, or a pattern
-	// Doubt says why the only term may be meant as several, and would then find too little. The person must be told.
-	Doubt error
 }
 
 // betweenTerms joins the terms of a list into the text of one query. OR binds least tightly, so release 0.7 reads such
@@ -35,6 +33,22 @@ const betweenTerms = "\nOR "
 // Query returns the search for a list of several terms.
 func (l List) Query() event.Query {
 	return event.Query{Text: strings.Join(l.Terms, betweenTerms), Match: event.MatchBoolean}
+}
+
+// CheckNotation refuses a list in which a term has a notation of another search tool. ReadList accepts some of these,
+// because the stored terms of legal holds can have them.
+func (l List) CheckNotation() error {
+	for _, term := range l.Terms {
+		err := words.CheckNotation(term)
+		switch {
+		case err == nil || IsPattern(term):
+		case len(l.Terms) == 1:
+			return err
+		default:
+			return fmt.Errorf("term %s: %w", plain.Quote(plain.Truncate(term, 60)), err)
+		}
+	}
+	return nil
 }
 
 // eitherWord is a pattern for the words that mean OR, other than that operator.
@@ -68,7 +82,7 @@ var (
 
 // ReadList reads the words of a compliance search, or the terms of an export or a legal hold. Each line is a term,
 // unless it is a part of a query that is wrapped at an operator or a bracket. So is each item of a line such as
-// "heron, osprey". Its error names the line. The mistakes in a single line are left to IntentOf.
+// "heron, osprey". Among several lines, its error names the line.
 func ReadList(text string) (List, error) {
 	if len(text) > MaxListBytes {
 		return List{}, fmt.Errorf("the terms have %d bytes; the maximum is %d", len(text), MaxListBytes)
@@ -123,23 +137,24 @@ var errSeveral = errors.New(`a comma, a semicolon, a tab or "or" may separate te
 
 // readSingleLine splits a line only if each item is a word or a phrase in quotes. Otherwise it can be a sentence.
 func readSingleLine(only line) (List, error) {
-	whole := List{Terms: []string{only.text}, Doubt: cmp.Or(checkOneItem(only.text), checkNoRemark(only.text))}
 	items := itemsOf(only.text)
-	if len(items) < 2 {
-		if len(alternativesOf(only.text)) > 1 {
-			return listOf([]line{only})
+	switch {
+	case len(items) > 1 && slices.ContainsFunc(items, isSeveralWords):
+		return List{}, errSeveral
+	case len(items) > 1:
+		entries := make([]line, len(items))
+		for i, item := range items {
+			entries[i] = line{only.number, item}
 		}
-		return whole, nil
+		return listOf(entries)
+	case len(alternativesOf(only.text)) > 1:
+		return listOf([]line{only})
 	}
-	entries := make([]line, len(items))
-	for i, item := range items {
-		if isSeveralWords(item) {
-			whole.Doubt = errSeveral
-			return whole, nil
-		}
-		entries[i] = line{only.number, item}
+	intent, err := IntentOf(only.text)
+	if err = cmp.Or(err, intent.Doubt, checkOneItem(only.text), checkNoRemark(only.text)); err != nil {
+		return List{}, err
 	}
-	return listOf(entries)
+	return List{Terms: []string{only.text}}, nil
 }
 
 // isSeveralWords reports whether a text is more than a word or a phrase in quotes.
@@ -340,7 +355,7 @@ func listOf(entries []line) (List, error) {
 
 var errNoWord = errors.New("there is no word to find; add one with a letter or a digit")
 
-// checkTerm also refuses what a single line only warns of, because nobody notices one bad term among hundreds.
+// checkTerm checks one of several terms.
 // mayHaveNames says that a comma can be a part of a name, because none separates terms in another line.
 func checkTerm(text string, mayHaveNames bool) error {
 	switch {

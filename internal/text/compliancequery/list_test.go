@@ -54,8 +54,8 @@ func TestPastedLists(t *testing.T) {
 	} {
 		for _, text := range texts {
 			list, err := ReadList(text)
-			if got := strings.Join(list.Terms, "|"); got != want || err != nil || list.Doubt != nil {
-				t.Errorf("%q is read as %q, want %q; %v, %v", text, got, want, err, list.Doubt)
+			if got := strings.Join(list.Terms, "|"); got != want || err != nil {
+				t.Errorf("%q is read as %q, want %q; %v", text, got, want, err)
 			}
 			for _, between := range []string{"\n", betweenTerms} { // as a legal hold stores it, and a command sends it
 				again, err := ReadList(strings.Join(list.Terms, between))
@@ -67,11 +67,11 @@ func TestPastedLists(t *testing.T) {
 	}
 }
 
-func TestALineThatMayBeAListIsInDoubt(t *testing.T) {
+func TestALineThatMayBeAListIsRefused(t *testing.T) {
 	for _, text := range []string{"heron, project osprey", "(heron, osprey) AND price", "a, b OR c", "a or b c",
 		"Project Oak and/or heron", "Project Oak (aka heron)", "Oak a/k/a heron", "1. heron 2. osprey",
 		"a) heron b) osprey", "1.heron 2.osprey", `"a b," "c d" and "e"`} {
-		if list, err := ReadList(text); list.Doubt == nil || err != nil || !slices.Equal(list.Terms, []string{text}) {
+		if list, err := ReadList(text); err == nil {
 			t.Errorf("%q: %+v, %v", text, list, err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 var errCapitals = errors.New("NOT is no operator if all words are in capitals; " +
-	"to exclude a word, write the other words in lower case")
+	"to exclude a word, write the other words in lower case, and to find the phrase, put it in quotes")
 
 // Intent says how a typed search is meant.
 type Intent struct {

@@ -107,6 +107,9 @@ func IsUnforced(r *http.Request) bool {
 func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c chat.Command,
 	done func(chat.Outcome) error,
 ) error {
+	if err := checkApplied(a.Pool.State(), c); err != nil {
+		return err
+	}
 	if set, ok := c.(*chat.SetCompliance); ok {
 		if err := a.checkArchiving(set, AsksWhatIf(r)); err != nil {
 			return err
@@ -129,7 +132,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	a.warnOfPeriod(w, before, c)
 	warnOfMailAddress(w, before, c)
 	warnOfUnencryptedAddIn(w, c)
-	warnOfUnappliedSettings(w, before, c)
+	warnOfIdleArchiving(w, c)
 	warnOfDuplicates(w, before, c)
 	warnOfUnreadFiles(w, before, c)
 	warnOfLastManager(w, before, req)
@@ -178,7 +181,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		a.warnOfPeriod(w, s, req.Command)
 		warnOfMailAddress(w, s, req.Command)
 		warnOfUnencryptedAddIn(w, req.Command)
-		warnOfUnappliedSettings(w, s, req.Command)
+		warnOfIdleArchiving(w, req.Command)
 		warnOfDuplicates(w, s, req.Command)
 		warnOfUnreadFiles(w, s, req.Command)
 		warnOfLastManager(w, s, req)

@@ -3,7 +3,6 @@ package core
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/text/userinput"
 	"parley/projections/chat"
@@ -83,11 +81,11 @@ func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(chat.CodeInvalid, "the body is null, so nothing was changed; send a JSON object")
 	}
 	fields := fieldsOf(body)
-	if err := rt.checkRepeatedFields(w, fields); err != nil {
+	if err := checkRepeatedFields(fields); err != nil {
 		return err
 	}
 	for _, f := range fields { // no route has deeper objects
-		if err := rt.checkRepeatedFields(w, fieldsOf(f.value)); err != nil {
+		if err := checkRepeatedFields(fieldsOf(f.value)); err != nil {
 			return err
 		}
 	}
@@ -97,17 +95,13 @@ func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// checkRepeatedFields refuses a field that is given twice where a lost value may lose data. Elsewhere it warns.
-func (rt *Route) checkRepeatedFields(w http.ResponseWriter, fields []field) error {
+// checkRepeatedFields refuses a field that is given twice.
+func checkRepeatedFields(fields []field) error {
 	seen := map[string]bool{}
 	for _, f := range fields {
-		switch {
-		case seen[f.key()] && (rt.Removes() || rt.Right == roles.HoldChange):
+		if seen[f.key()] {
 			return chat.Refuse(chat.CodeInvalid, "the field %q is given twice, so nothing was changed; give it once",
 				f.name)
-		case seen[f.key()]:
-			w.Header().Add(adminapi.WarningHeader,
-				fmt.Sprintf("the field %+q is given twice; the later value counts", f.name))
 		}
 		seen[f.key()] = true
 	}

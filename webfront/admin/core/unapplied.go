@@ -1,7 +1,6 @@
 package core
 
 import (
-	"fmt"
 	"net/http"
 
 	"parley/log/event"
@@ -9,33 +8,54 @@ import (
 	"parley/projections/chat/policy"
 )
 
-// warnOfUnappliedSettings names the settings of Microsoft's server in a command that parley only stores.
-func warnOfUnappliedSettings(w http.ResponseWriter, s *chat.State, c chat.Command) {
-	var scope event.Scope
-	var remedy string
+// checkApplied refuses the settings of Microsoft's server that would have no effect. The rules accept them, because
+// imports have them.
+func checkApplied(s *chat.State, c chat.Command) error {
 	switch c := c.(type) {
 	case *chat.SetPolicy:
-		scope = c.Scope
-		remedy = "; for the people of a site, grant a policy user:NAME to their group or unit (`parley policy grant`)"
+		return checkScope(s, c.Scope,
+			". For the people of a site, grant a policy user:NAME to their group or unit (`parley policy grant`)")
 	case *chat.SetConfiguration:
-		scope = c.Scope
+		return checkScope(s, c.Scope, "")
 	case *chat.SetCompliance:
-		scope = c.Scope
-		if c.Info.CustomConfiguration != "" {
-			AddWarning(w, "the stylesheet is stored but not applied, so the archive gets plain XML; "+
-				"for another format, use `parley feed set` with a template")
+		if err := checkScope(s, c.Scope, ""); err != nil {
+			return err
 		}
-		if _, archives := chat.ArchivingOf(&c.Info); !archives && c.Info.AdapterType != "" {
+		stored, _ := s.Policies().Compliance(c.Scope)
+		return checkAdapter(&stored.Info, &c.Info)
+	}
+	return nil
+}
+
+// checkScope refuses another site or pool.
+func checkScope(s *chat.State, scope event.Scope, remedy string) error {
+	isOurs := scope == policy.Global || scope == policy.Pool(s.Domain()) || scope == policy.Site(s.Site())
+	if isOurs || policy.IsUser(scope) {
+		return nil
+	}
+	return chat.Refuse(chat.CodeInvalid, "settings for %s would have no effect, because users have no site or pool of "+
+		"their own. If that is this pool's site, run `parley pool set --site` first%s", scope, remedy)
+}
+
+// checkAdapter refuses a new stylesheet, and a new adapter that parley does not have.
+func checkAdapter(stored, next *event.ComplianceInfo) error {
+	if next.CustomConfiguration != "" && next.CustomConfiguration != stored.CustomConfiguration {
+		return chat.Refuse(chat.CodeInvalid, "a stylesheet would have no effect, because the archive gets plain XML; "+
+			"for another format, use `parley feed set` with a template").InField("custom_configuration")
+	}
+	_, isXML := chat.ArchivingOf(&event.ComplianceInfo{AdapterType: next.AdapterType, OutputDirectory: "/"})
+	if next.AdapterType != "" && next.AdapterType != stored.AdapterType && !isXML {
+		return chat.Refuse(chat.CodeInvalid, "the adapter %q would archive nothing; use lyncxml, or `parley feed set` "+
+			"for another format", next.AdapterType).InField("adapter_type")
+	}
+	return nil
+}
+
+// warnOfIdleArchiving says that a compliance configuration with an adapter still lacks something.
+func warnOfIdleArchiving(w http.ResponseWriter, c chat.Command) {
+	if set, ok := c.(*chat.SetCompliance); ok && set.Info.AdapterType != "" {
+		if _, archives := chat.ArchivingOf(&set.Info); !archives {
 			AddWarning(w, "this configuration archives nothing: only the XML adapter with an output directory does")
 		}
-	default:
-		return
-	}
-	if policy.IsUser(scope) || scope == policy.Global || scope == policy.Pool(s.Domain()) {
-		return
-	}
-	if scope != policy.Site(s.Site()) {
-		AddWarning(w, fmt.Sprintf("the settings for %s are stored but not applied: users have no site or pool of "+
-			"their own, and only the scopes of this pool count (`parley pool set --site`)%s", scope, remedy))
 	}
 }

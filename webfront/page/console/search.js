@@ -1,7 +1,6 @@
 // The search through all rooms, and the ways to a room and to a person.
 
 import { el } from "../client/base/dom.js";
-import { parse } from "../client/search/filters.js";
 import { empty } from "../client/base/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
@@ -128,14 +127,7 @@ function showSearch({ main, query, signal }) {
   }
 }
 
-/** @param {string} words with which nothing was found. The operators of the web client's search are words here. */
-function advice(words) {
-  const [filter] = parse(words).filters;
-  if (filter) {
-    return `“${filter[0]}:” was searched for as a word. Choose people, rooms and days in the fields above.`;
-  }
-  return "Try fewer words or a longer period. What was removed or has expired cannot be found.";
-}
+const advice = "Try fewer words or a longer period. What was removed or has expired cannot be found.";
 
 /**
  * hits returns the answer to a search, with a button for further pages.
@@ -162,19 +154,11 @@ export async function hits(values, signal, matter) {
   const first = order === "oldest" ? "oldest" : "newest";
   const said = total === 0 ? "No message matches." : `Found ${amount}, ${first} first.`;
   requestAnimationFrame(() => status.append(said)); // screen readers say what changes in a status
-  const plainWords = warnings.some((text) => text.includes("searched for as plain words"));
   if (total === 0) {
     status.className = "unseen";
-    const none = plainWords
-      ? empty(
-          "search",
-          "Check the query",
-          "It was not understood as a query with operators, and no message has all its words.",
-        )
-      : empty("search", "Nothing was found", advice(filter));
-    return el("div", {}, status, ...notes, none);
+    return el("div", {}, status, ...notes, empty("search", "Nothing was found", advice));
   }
-  const marked = match_clause || plainWords ? filter.toLowerCase() : filter; // in lower case, operators are words
+  const marked = match_clause ? filter.toLowerCase() : filter; // in lower case, operators are words
   const list = el(
     "ol",
     { class: "talk found", "aria-label": "Messages that were found" },

@@ -50,7 +50,7 @@ func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cob
 	root.SetArgs(typed)
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		a.forced, _ = cmd.Flags().GetBool("force") // false if the command has no such option
-		return a.checkTyped(cmd, typed, args)
+		return checkTyped(cmd, typed, args)
 	}
 	cmd, err := root.ExecuteContextC(ctx)
 	if err != nil && !errors.As(err, new(SaidError)) {

@@ -1,7 +1,7 @@
 package shell
 
 import (
-	"fmt"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -64,12 +64,13 @@ func typedOptions(cmd *cobra.Command, line []string) (all []*typedOption, err er
 	return all, err
 }
 
-// checkTyped refuses a command line that probably does not mean what the command would do, and warns of lost values.
+// checkTyped refuses a command line that probably does not mean what the command would do.
 // It runs before every command, so a new one gets these rules without any code:
 //
+//   - An option in the place of a value is refused.
 //   - An empty value is refused, unless the option's help says what "" means, or AllowEmpty was called.
-//   - An option whose value is a list collects its values. Any other warns if it is repeated.
-func (a *Shell) checkTyped(cmd *cobra.Command, line, args []string) error {
+//   - An option whose value is a list collects its values. Any other is refused if it gets different values.
+func checkTyped(cmd *cobra.Command, line, args []string) error {
 	if cmd.DisableFlagParsing { // a shell asks for completions
 		return nil
 	}
@@ -77,29 +78,21 @@ func (a *Shell) checkTyped(cmd *cobra.Command, line, args []string) error {
 	if err != nil {
 		return Usagef("%s: %w", cmd.CommandPath(), err)
 	}
-	var warnings []string
 	for _, o := range options {
-		switch next := o.swallowed(cmd, line); {
-		case next == "":
-		case next != "what-if" && cmd.Annotations[emptyAllowed] != "": // the command removes nothing
-			warnings = append(warnings,
-				fmt.Sprintf("--%s takes --%s as its value; if that is meant, write --%[1]s=--%[2]s", o.Name, next))
-		default:
+		if next := o.swallowed(cmd, line); next != "" {
 			return Usagef("%s: --%s has no value before --%s, so nothing was done; "+
 				"if that is the value, write --%[2]s=--%[3]s", cmd.CommandPath(), o.Name, next)
 		}
-		if err := o.checkEmpty(cmd); err != nil {
+		if err := cmp.Or(o.checkEmpty(cmd), o.checkRepeated(cmd)); err != nil {
 			return err
 		}
 		if err := splitWords(o.Flag); err != nil {
 			return Usagef("%s: --%s: %w", cmd.CommandPath(), o.Name, err)
 		}
-		warnings = append(warnings, o.warnings(cmd)...)
 	}
 	if err := checkEmptyArguments(cmd, args); err != nil {
 		return err
 	}
-	a.Warn(warnings...)
 	return refuseUntilWithEndDate(cmd)
 }
 
@@ -124,9 +117,18 @@ func (o *typedOption) swallowed(cmd *cobra.Command, line []string) string {
 // checkEmpty refuses an empty value unless it has a meaning. It may be a variable that is not set.
 func (o *typedOption) checkEmpty(cmd *cobra.Command) error {
 	isGlobal := cmd.Root().PersistentFlags().Lookup(o.Name) == o.Flag
+	placeholder, _ := pflag.UnquoteUsage(o.Flag)
+	namesCustodians := placeholder == "CUSTODIANS" // without any, a legal hold covers everybody
 	switch {
-	case !slices.ContainsFunc(o.values, userinput.NamesNothing), slices.Contains(remarks, o.Name):
+	case !slices.ContainsFunc(o.values, userinput.NamesNothing):
+		if (namesCustodians || o.replacesList(cmd)) && slices.ContainsFunc(o.values, emptyItem.MatchString) {
+			return Usagef("%s: --%s has an empty item, so nothing was done; give the item, or remove its separator",
+				cmd.CommandPath(), o.Name)
+		}
 		return nil
+	case slices.Contains(remarks, o.Name):
+		return nil
+	case namesCustodians:
 	case o.replacesList(cmd) && !slices.Equal(o.values, []string{""}):
 		return Usagef(`%s: a value of --%s is empty, so nothing was done; to empty the list, give only ""`,
 			cmd.CommandPath(), o.Name)
@@ -144,25 +146,24 @@ func (o *typedOption) replacesList(cmd *cobra.Command) bool {
 // emptyItem matches a list with nothing before or after a separator.
 var emptyItem = regexp.MustCompile(`^\s*[,;]|[,;]\s*([,;]|$)`)
 
-// warnings says which values of an option do not count. It quotes none, because one may be a password.
-func (o *typedOption) warnings(cmd *cobra.Command) (texts []string) {
-	if len(o.values) > 1 && !collects(o.Flag) {
-		return []string{fmt.Sprintf("--%s is given %d times; only the last value counts", o.Name, len(o.values))}
+// checkRepeated refuses a repeated option that would lose a value. It quotes no value, because one may be a password.
+func (o *typedOption) checkRepeated(cmd *cobra.Command) error {
+	if !collects(o.Flag) && slices.ContainsFunc(o.values, func(value string) bool { return value != o.values[0] }) {
+		return Usagef("%s: --%s takes one value and is given %d times, so nothing was done; give it once",
+			cmd.CommandPath(), o.Name, len(o.values))
 	}
-	if o.replacesList(cmd) && slices.ContainsFunc(o.values, emptyItem.MatchString) {
-		texts = append(texts, fmt.Sprintf("--%s has an empty item; the list gets only the others", o.Name))
+	if placeholder, _ := pflag.UnquoteUsage(o.Flag); !strings.Contains(placeholder, "=") {
+		return nil
 	}
-	if placeholder, _ := pflag.UnquoteUsage(o.Flag); strings.Contains(placeholder, "=") {
-		seen := map[string]int{}
-		for _, value := range o.values {
-			name, _, _ := strings.Cut(value, "=")
-			seen[name]++
-			if seen[name] == 2 {
-				texts = append(texts, fmt.Sprintf("--%s sets %q again; only the last value counts", o.Name, name))
-			}
+	earlier := map[string]string{}
+	for _, pair := range o.values {
+		name, value, isPair := strings.Cut(pair, "=")
+		if first, isSet := earlier[name]; isPair && isSet && first != value {
+			return Usagef("%s: --%s sets %q again, so nothing was done; give it once", cmd.CommandPath(), o.Name, name)
 		}
+		earlier[name] = value
 	}
-	return texts
+	return nil
 }
 
 // emptyArgumentIsNone are the commands for which an empty argument is the same as none.

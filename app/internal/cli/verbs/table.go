@@ -349,7 +349,7 @@ func holds() []Verb {
 						"\"\" empties the list"},
 				{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "CUSTODIANS",
 					Help: "keep only what these people wrote or received, separated by commas: alice@example.com, " +
-						"alice, a display name, or group:NAME for whoever was, is or becomes a member; \"\" for all"},
+						"alice, a display name, or group:NAME for whoever was, is or becomes a member"},
 				{Name: "with-rooms", Kind: Flag,
 					Help: "also keep what these people received or read; on in a new hold, " +
 						"unless you give --with-rooms=false or --with-conversations"},
@@ -586,7 +586,8 @@ func policies() []Verb {
 		long: map[string]string{"get": archivingHelp, "new": archivingHelp + "\n" + scopeHelp + ".", "set": archivingHelp + "\n" + scopeHelp + "."},
 		fields: []Option{
 			{Name: "adapter-name", Value: "NAME", Help: "a label of your choice"},
-			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; other types are accepted, but archive nothing", Default: "none"},
+			{Name: "adapter-type", Value: "TYPE", Default: "none",
+				Help: "lyncxml, or the .NET type name of Microsoft's XML adapter"},
 			{Name: "adapter-output-directory", Value: "DIR", Help: "directory on the nodes for the XML files; no other archive may use it"},
 			{Name: "every", Also: "run-interval", Field: "run_interval", Value: "DURATION",
 				Help: "time between two deliveries to the directory, 1 minute to 30 days: " +
@@ -595,7 +596,7 @@ func policies() []Verb {
 			{Name: "add-chat-room-details", Kind: Flag, Default: "false", Help: "write the description, category, type and privacy of each room too"},
 			{Name: "add-user-details", Kind: Flag, Default: "false", Help: "write the given name, surname and company of each user too; files can become much larger"},
 			{Name: "create-file-attachments-manifest", Kind: Flag, Default: "false", Help: "write a list of the files that users shared, next to each output file"},
-			{Name: "custom-configuration", Value: "XSLT", Help: "text of an XSLT stylesheet; the pool stores it, but does not use it"},
+			{Name: "custom-configuration", Value: "XSLT", Help: "must be empty: parley applies no XSLT stylesheet"},
 		},
 		onGet: []Option{globs("configurations whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"ADAPTER", "adapter_name"}, {"TYPE", "adapter_type"}, {"DIRECTORY", "adapter_output_directory"}, {"INTERVAL", "run_interval"},

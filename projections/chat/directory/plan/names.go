@@ -127,7 +127,7 @@ const (
 )
 
 // DN returns the distinguished name of a unit, a group, or an account with a relative name; "" for others. It ends with
-// the DC components of the pool's domain. An account from a directory has the name of its entry there, such as
+// the DC components of the given domain. An account from a directory has the name of its entry there, such as
 // uid=alice,ou=people,dc=test, as long as Resolve finds the account by that name.
 func DN(d *directory.Directory, p event.Principal, domain string) string {
 	if u := d.User(p); u != nil && u.Info.Origin.DN != "" {

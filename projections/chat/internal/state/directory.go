@@ -132,7 +132,9 @@ func (s *State) ResolveEntry(typ, text string) (name string, in event.UnitID, pl
 }
 
 // DistinguishedName returns the distinguished name of a group, a unit or an account, "" if it has none.
-func (s *State) DistinguishedName(p event.Principal) string { return plan.DN(s.Dir, p, s.Head.Domain) }
+func (s *State) DistinguishedName(p event.Principal) string {
+	return plan.DN(s.Dir, p, s.homeDomain(p))
+}
 
 // foldDirectory folds an event of accounts, groups and units.
 func (s *State) foldDirectory(e *event.Envelope, save Saver) error {

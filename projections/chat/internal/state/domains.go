@@ -8,25 +8,14 @@ import (
 	"parley/projections/chat/directory/plan"
 )
 
-// checkDomain refuses a distinguished name that has found a namesake: an object that a directory sync has read from
-// another domain. The pool's own domain fits every object, because the pool prints its names with it.
-//
-// Objects from files and commands keep no domain, and that of Active Directory often differs from the SIP domain. So
-// every domain fits them, as in released versions.
+// checkDomain refuses a distinguished name that has found a namesake: an object in another domain.
 func (s *State) checkDomain(name string, found event.Principal) error {
-	named, synced := domainOf(name), domainOf(s.originOf(found).DN)
-	if named == "" || synced == "" || named == synced || strings.EqualFold(named, s.Head.Domain) {
+	named := domainOf(name)
+	if named == "" || found == event.DomainPrincipal(named) || strings.EqualFold(named, s.homeDomain(found)) {
 		return nil
 	}
-	if _, isUnit := found.Unit(); isUnit { // it can have the entries of several directories
-		for source := range s.Sources() {
-			if domainOf(source.Info.Base) == named {
-				return nil
-			}
-		}
-	}
 	// SIP users get this text too, also across information barriers, so it must not contain the namesake's name.
-	const text = "%q does not exist; if you mean an entry in another domain, correct the DC= parts"
+	const text = "%q does not exist; if you mean an entry in another domain, correct or leave out the DC= parts"
 	return unknown(plan.Refuse(plan.NotFound, "D3", "", text, name))
 }
 
@@ -39,16 +28,32 @@ func domainOf(name string) string {
 	return domain
 }
 
-// originOf returns the directory entry of an account, a group or a unit. It is empty if there is none.
-func (s *State) originOf(p event.Principal) event.Origin {
+// homeDomain returns the domain in the distinguished name of an account, a group or a unit. That is the domain of its
+// directory entry, or else that of the nearest synced unit above it, or else the pool's.
+func (s *State) homeDomain(p event.Principal) string {
+	for range plan.MaxUnitDepth + 2 {
+		origin, parent := s.placeOf(p)
+		if domain := domainOf(origin.DN); domain != "" {
+			return domain
+		}
+		if parent == "" {
+			break
+		}
+		p = event.UnitPrincipal(parent)
+	}
+	return s.Head.Domain
+}
+
+// placeOf returns the directory entry of an account, a group or a unit, and the unit that contains it.
+func (s *State) placeOf(p event.Principal) (event.Origin, event.UnitID) {
 	if id, isUnit := p.Unit(); isUnit && s.Dir.Unit(id) != nil {
-		return s.Dir.Unit(id).Info.Origin
+		return s.Dir.Unit(id).Info.Origin, s.Dir.Unit(id).Info.Parent
 	}
 	if id, isGroup := p.Group(); isGroup && s.Dir.Group(id) != nil {
-		return s.Dir.Group(id).Info.Origin
+		return s.Dir.Group(id).Info.Origin, s.Dir.Group(id).Info.Unit
 	}
 	if account := s.Dir.User(p); account != nil {
-		return account.Info.Origin
+		return account.Info.Origin, account.Info.Unit
 	}
-	return event.Origin{}
+	return event.Origin{}, ""
 }

@@ -76,7 +76,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err := a.readMarks(r, &q); err != nil {
 			return err
 		}
-		if err := a.readCulling(w, r, &q); err != nil {
+		if err := a.readCulling(w, r, &q, hold.terms); err != nil {
 			return err
 		}
 		chooseParticipants(&q)

@@ -22,7 +22,9 @@ var cullingParams = []core.Param{
 }
 
 // readCulling adds the terms and the withheld messages of a request to a query.
-func (a *API) readCulling(w http.ResponseWriter, r *http.Request, q *adminapi.CaseQuery) (err error) {
+func (a *API) readCulling(
+	w http.ResponseWriter, r *http.Request, q *adminapi.CaseQuery, termsOfHold string,
+) (err error) {
 	v := core.QueryOf(r)
 	if v.Has("filter") {
 		q.Filter = strings.TrimSpace(v.Get("filter"))
@@ -56,7 +58,8 @@ func (a *API) readCulling(w http.ResponseWriter, r *http.Request, q *adminapi.Ca
 	if q.Filter == "" {
 		return nil
 	}
-	terms, err := a.compileCaseTerms(w, r, v.Get("filter")) // not trimmed, so that its lines keep their numbers
+	filter := v.Get("filter") // not trimmed, so that its lines keep their numbers
+	terms, err := a.compileCaseTerms(w, r, filter, filter == termsOfHold)
 	if err != nil {
 		return err
 	}

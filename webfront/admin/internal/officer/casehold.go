@@ -61,7 +61,7 @@ func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, e
 	case matter.Terms != "":
 		query.Set("filter", matter.Terms)
 	}
-	marks := exportedHold{bounds: bounds}
+	marks := exportedHold{bounds: bounds, terms: matter.Terms}
 	for _, mark := range matter.Marks {
 		message := adminapi.CaseMessage{Room: string(mark.Room), ID: mark.MessageID, Optional: true}
 		if mark.Mark == event.HoldMarkProduce {
@@ -76,6 +76,7 @@ func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, e
 
 // exportedHold has what the parameters of a request cannot say about a legal hold.
 type exportedHold struct {
+	terms             string
 	bounds            *adminapi.HoldBounds // nil: the export is not of a hold
 	produce, withhold []adminapi.CaseMessage
 }

@@ -1,13 +1,11 @@
 package officer
 
 import (
-	"cmp"
 	"net/http"
 
 	"parley/internal/front/filesearch"
 	"parley/internal/text/asread"
 	"parley/internal/text/compliancequery"
-	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/core"
@@ -21,19 +19,13 @@ type caseTerms struct {
 	inFiles *filesearch.Search // may be nil
 }
 
-// compileCaseTerms refuses mistakes that a search only warns of, because an export is handed over.
-func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter string) (*caseTerms, error) {
-	list, err := compliancequery.ReadList(filter)
-	if err == nil && len(list.Terms) == 1 {
-		var intent words.Intent
-		intent, err = compliancequery.IntentOf(list.Terms[0])
-		err = cmp.Or(err, intent.Doubt, list.Doubt)
-	}
-	if err != nil {
-		return nil, chat.Refuse(chat.CodeInvalid, "in the filter, %v", err)
-	}
+// compileCaseTerms reads the terms of an export or a legal hold. areStored says that a hold has them already.
+func (a *API) compileCaseTerms(
+	w http.ResponseWriter, r *http.Request, filter string, areStored bool,
+) (*caseTerms, error) {
 	desk, search := a.Desk(), event.Query{Text: filter}
-	if err := core.ReadOperators(w, r, &search); err != nil {
+	list, err := core.ReadTerms(w, &search, areStored)
+	if err != nil {
 		return nil, err
 	}
 	terms := &caseTerms{list: list}

@@ -30,6 +30,7 @@ const (
 // setTerms puts the terms of a change into a definition that has its options. It refuses bad lines, and warns of
 // doubtful ones.
 func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *adminapi.ContentPolicyChange) error {
+	stored := info.Terms
 	switch {
 	case c.Terms != nil && c.TermsFile != nil:
 		return chat.Refuse(chat.CodeInvalid, "give either terms or a file of terms, not both")
@@ -51,8 +52,30 @@ func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *
 	if err != nil {
 		return err
 	}
+	if err := checkProximity(info, stored); err != nil {
+		return err
+	}
 	warnOfDoubtfulLines(w, info)
 	info.Terms = terms
+	return nil
+}
+
+// checkProximity refuses a new line such as "bribe W/5 paid" in a policy without operators, where it would never match.
+func checkProximity(info *event.ContentPolicyInfo, stored []string) error {
+	if info.Operators {
+		return nil
+	}
+	isStored := map[string]bool{}
+	for _, term := range stored {
+		isStored[term] = true
+	}
+	terms, lines := lexicon.Clean(info.Terms)
+	for i, term := range terms {
+		if operator := words.FirstProximity(term); operator != "" && !isStored[term] && !strings.HasPrefix(term, "/") {
+			return chat.Refuse(chat.CodeInvalid, "line %d: %s would be a part of a phrase, because the policy has no "+
+				"operators; add --operators and write NEAR/5, or put the phrase in quotes", lines[i], operator)
+		}
+	}
 	return nil
 }
 

@@ -116,7 +116,7 @@ Same 'Traders|Ulm|staff|staff' ($granted.DisplayName + $granted.PersistentChatPo
 Same 'Traders|Ulm' ($granted | Grant-CsPersistentChatPolicy -PolicyName $null -PassThru).DisplayName
 Fails 'no logon names' { Grant-CsPersistentChatPolicy contoso\bob Staff }
 Fails NonInteractive { Remove-CsPersistentChatPolicy Staff }
-Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm }
+Fails 'no effect' { New-CsPersistentChatPolicy site:Ulm }
 $Error.Clear()
 foreach ($name in 'Gone', 'Lobby', 'Lost') {
     $null = Get-CsPersistentChatRoom $name -ErrorAction SilentlyContinue -ErrorVariable +failures

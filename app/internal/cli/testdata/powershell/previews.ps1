@@ -20,7 +20,7 @@ Previews 'room="Desk"' { Remove-CsPersistentChatRoom Desk -WhatIf }
 Previews 'category="General"' { New-CsPersistentChatRoom -Name New -Category General -WhatIf }
 Previews 'nothing would change' { Clear-CsPersistentChatRoom Desk -EndDate 2001-01-01 -WhatIf }
 Previews 'affects 1 messages' { Remove-CsPersistentChatMessage Lobby -UserUri bob -WhatIf }
-Warns 'not applied' { New-CsPersistentChatPolicy site:Ulm -WhatIf }
+Fails 'no effect' { New-CsPersistentChatPolicy site:Ulm -WhatIf }
 
 # The test looks for the instants in the output.
 Clear-CsPersistentChatRoom Lobby -EndDate 2026-03-01 -WhatIf
