@@ -111,6 +111,9 @@ components:
         configured:
           description: has a credential in the configuration of the node that answers
           type: boolean
+        disabled:
+          description: the account is disabled or kept out by a policy
+          type: boolean
         roles:
           description: such as administrator, auditor or compliance-officer
           items:
@@ -411,6 +414,9 @@ components:
       properties:
         enabled:
           type: boolean
+        issued_by:
+          description: who got its newest token, if that is for all rooms
+          type: string
         kind:
           description: 'bot: its newest token is for all rooms; webhook: for one; empty: none'
           type: string
@@ -1013,6 +1019,9 @@ components:
           type: string
         id:
           description: among the sign-ins of the user
+          type: string
+        issued_by:
+          description: the administrator who got it, if it is for all rooms
           type: string
         room:
           description: 'name; empty: the room was removed'
@@ -3042,6 +3051,9 @@ components:
       type: object
     Finding:
       properties:
+        advice:
+          description: it is ok, and the text is a recommendation
+          type: boolean
         caused_by:
           description: 'only of a consequence, which needs no action: the id of its cause'
           format: int64
@@ -7532,6 +7544,9 @@ components:
       type: object
     WhoObject:
       properties:
+        disabled:
+          description: it is a disabled account
+          type: boolean
         distinguished_name:
           description: 'empty: none'
           type: string
