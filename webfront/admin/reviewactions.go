@@ -4,17 +4,24 @@ package admin
 // same for every source of items. The officer's preceding read can still link an action to a report, hence the warning.
 
 import (
+	"fmt"
 	"net/http"
+	"slices"
+	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/views/reviews"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
 	"parley/webfront/internal/desk"
 )
+
+// holdsLeftForCases is how many of the pool's legal holds a review cannot take, so that litigation never has to wait.
+const holdsLeftForCases = 100
 
 func (a *API) reviewActionRoutes() []core.Route {
 	return []core.Route{
@@ -76,15 +83,43 @@ func (a *API) hideItem(w http.ResponseWriter, r *http.Request, o chat.Origin, it
 }
 
 func (a *API) holdItem(w http.ResponseWriter, r *http.Request, o chat.Origin, item *desk.ItemInContext) error {
-	command := core.ItemHoldCommand(a.Pool.State(), item.HoldInfo())
-	if command.Create && core.HoldsLeftForReviews(a.Pool.State()) == 0 {
-		return chat.Refuse(chat.CodeConflict, "cannot hold item %s: the rest of the pool's %d legal holds is "+
+	command := holdCommand(a.Pool.State(), item.HoldInfo())
+	if active := activeHolds(a.Pool.State()); command.Create && active >= chat.MaxHolds-holdsLeftForCases {
+		return chat.Refuse(chat.CodeConflict, "cannot hold item %s: %d of %d legal holds are in use, and the rest is "+
 			"kept for legal cases; release some, or add the author to a hold with `parley hold set`",
-			item.Item, chat.MaxHolds)
+			item.Item, active, chat.MaxHolds)
 	}
 	return a.core.Submit(w, r, o, command, func(chat.Outcome) error {
 		state := a.Pool.State()
 		hold, _ := state.Holds().Hold(command.Hold)
 		return answer.JSON(w, http.StatusOK, objects.ShowHoldIn(state, hold))
 	})
+}
+
+func activeHolds(state *chat.State) (count int) {
+	for hold := range state.Holds().All() {
+		if !hold.Released {
+			count++
+		}
+	}
+	return count
+}
+
+// holdCommand names a hold after its author and day. If that hold exists, the command changes nothing. A hold that has
+// this name and keeps something else stays as it is.
+func holdCommand(state *chat.State, info event.HoldInfo) *chat.SetHold {
+	base := fmt.Sprintf("%.200s %s", info.Authors[0].Address(), info.From.UTC().Format(time.DateOnly))
+	name := base
+	for number := 2; ; number++ {
+		hold, exists := state.Holds().Hold(name)
+		if !exists || hold.Released {
+			return &chat.SetHold{Hold: name, Info: info, Create: true}
+		}
+		has := &hold.Info
+		isNarrowed := len(has.Rooms)+len(has.Categories) > 0 || has.FromOffset != 0 || has.AsOf != 0 || !has.WithRooms
+		if !isNarrowed && has.From == info.From && has.To == info.To && slices.Equal(has.Authors, info.Authors) {
+			return &chat.SetHold{Hold: name, Info: hold.Info, Revision: hold.Revision}
+		}
+		name = fmt.Sprintf("%s (%d)", base, number)
+	}
 }

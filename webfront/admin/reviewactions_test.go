@@ -108,39 +108,6 @@ func TestReviewHoldOutlastsRetention(t *testing.T) {
 	}
 }
 
-func violation(items ...string) string {
-	return `{"verdict":"violation","note":"warned","items":["` + strings.Join(items, `","`) + `"]}`
-}
-
-func TestViolationKeepsItsMessageUntilItIsReleased(t *testing.T) {
-	s := newSupervised(t)
-	first, second := s.write("alice", chat.Post{Text: "evidence"}), s.write("alice", chat.Post{Text: "more"})
-	hold := "/holds/alice@contoso.test%20" + s.last().At.UTC().Format(time.DateOnly)
-	s.drawSample()
-	s.display(first, s.carol)
-	s.refused(409, chat.CodeConflict, "POST", "/review/close", violation(first, second), s.carol...)
-	s.display(second, s.carol)
-	preview := s.do("POST", "/review/close?what_if=true", violation(first, second), s.carol...)
-	if s.pool.State().Holds().AnyActive() {
-		t.Error("a refused verdict or a preview has set a hold")
-	}
-	closed := s.do("POST", "/review/close", violation(first, second), s.carol...)
-	told := fmt.Sprint(preview.Header(), preview.Body, closed.Header(), closed.Body)
-	if preview.Code != 200 || closed.Code != 200 || strings.Contains(told, "hold") {
-		t.Fatalf("the reviewer gets %s", told)
-	}
-	s.drawSample()
-	s.succeeds("PATCH", "/categories/General", `{"retention_days":1}`)
-	s.succeeds("POST", "/categories/General/purge", "{}")
-	s.wantActions(first, s.carol, "")
-	if text := textUnderReview(s.display(first, s.officer)); text != "evidence" {
-		t.Errorf("after a purge, the text is %q", text)
-	}
-	s.succeeds("DELETE", hold, "", s.officer...)
-	s.succeeds("POST", "/categories/General/purge", "{}")
-	s.wantActions(second, s.carol, "expired by boss")
-}
-
 func TestReviewActionsOnABlockedText(t *testing.T) {
 	s := newSupervised(t)
 	s.succeeds("PUT", "/content-policies/Channels", `{"action":"block","terms":["telegram"]}`)
@@ -172,8 +139,6 @@ func TestReviewLeavesHoldsForLegalCases(t *testing.T) {
 		s.succeeds("POST", "/review/items/"+first+"/hold", "", s.officer...)
 	}
 	s.refused(409, chat.CodeConflict, "POST", "/review/items/"+second+"/hold", "", s.officer...)
-	s.display(second, s.carol)
-	s.refused(409, chat.CodeConflict, "POST", "/review/close", violation(second), s.carol...)
 	s.succeeds("DELETE", "/holds/case0", "")
 	s.succeeds("POST", "/review/items/"+second+"/hold", "", s.officer...)
 	s.succeeds("PUT", "/holds/Lawsuit", `{"user_uri":["bob"]}`)
@@ -207,7 +172,7 @@ func TestReviewNamesWhoErasedTheAuthor(t *testing.T) {
 	item := s.write("alice", chat.Post{Text: "rude"})
 	s.drawSample()
 	s.eraseUser("alice", "")
-	s.decide(item, "no-issue", "")
+	s.decide(item, "violation", "warned")
 	s.runJob(s.leaderJob())
 	s.wantActions(item, s.officer, "hidden by boss, removed by boss")
 }

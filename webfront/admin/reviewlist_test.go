@@ -169,7 +169,7 @@ func TestReviewListAfterAnErasure(t *testing.T) {
 	s := newSupervised(t)
 	s.succeeds("PUT", "/content-policies/Cards", `{"action":"flag","terms":["card"]}`)
 	s.write("alice", chat.Post{Text: "card 4000123412341234"})
-	s.decide(s.listed("", s.officer)[0], "no-issue", "she posted card 4000123412341234")
+	s.decide(s.listed("", s.officer)[0], "violation", "she posted card 4000123412341234")
 	s.succeeds("POST", "/rooms/Lobby/messages/remove", `{"id":4,"remove":true}`)
 	stillOnDisk := s.display(s.listed("status=all", s.officer)[0], s.officer).Verdicts[0]
 	if stillOnDisk.Note != "" || !stillOnDisk.NoteErased {
@@ -178,7 +178,7 @@ func TestReviewListAfterAnErasure(t *testing.T) {
 	if _, err := s.pool.Log.Erase(t.Context(), s.head()); err != nil {
 		t.Fatal(err)
 	}
-	row := s.table("verdict=no-issue", s.officer)[0]
+	row := s.table("verdict=violation", s.officer)[0]
 	if row["Note"] != "(note erased)" || !strings.HasPrefix(row["Actions"], "removed by ") {
 		t.Errorf("%q", row)
 	}

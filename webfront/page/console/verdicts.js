@@ -57,13 +57,12 @@ export async function recordVerdict(items, verdict) {
     lastAttempt = request(values);
     return lastAttempt;
   };
-  const isViolation = verdict === "violation";
+  const needsHold = verdict === "violation" && first.may_hold && !first.actions?.some(({ hold }) => hold);
   await formDialog(
     `${corrected ? "Correct" : label + ":"} item ${first.item}`,
     { fields, submit: verdict === "escalated" ? label : "Record the verdict", run },
     corrected && el("p", {}, `“${name}” replaces “${corrected}”. The audit log keeps both verdicts.`),
-    isViolation && el("p", {}, "The text of a violation is kept until a compliance officer releases it."),
-    isViolation && first.action_warning && banner("warn", first.action_warning),
+    needsHold && el("p", {}, "Retention may remove the text of a closed item. To keep it, choose Hold first."),
     isReport(first) &&
       banner(
         "",

@@ -116,6 +116,6 @@ func (r *textRoom) closeItems(note string) {
 	note += " " + card + " " + account
 	for _, item := range pooltest.Decode[[]adminapi.ReviewItem](r.t, r.officer.Do("GET /review/items")) {
 		r.officer.Must("GET /review/context?item=%s", item.Item)
-		r.officer.Must(`POST /review/close {"items":[%q],"verdict":"no-issue","note":%q}`, item.Item, note)
+		r.officer.Must(`POST /review/close {"items":[%q],"verdict":"violation","note":%q}`, item.Item, note)
 	}
 }

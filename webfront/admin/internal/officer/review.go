@@ -126,33 +126,8 @@ func (a *API) submitVerdict(
 	if cmd.Items, err = review.Queue.ForVerdict(o.By, ids); err != nil {
 		return err
 	}
-	if cmd.Verdict == event.VerdictViolation {
-		if err := a.keepViolations(r, review, ids, chat.Request{Origin: o, Command: cmd}); err != nil {
-			return err
-		}
-	}
 	return a.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		reviewed.Offset = out.Offset
 		return answer.JSON(w, http.StatusOK, reviewed)
 	})
-}
-
-// keepViolations holds the texts of items before their verdict is recorded: from then on, the review no longer keeps
-// them. A verdict that the rules refuse, or that only repeats a request, holds nothing.
-func (a *API) keepViolations(r *http.Request, review *desk.Review, ids []event.ReviewItem, verdict chat.Request) error {
-	would, err := chat.Decide(a.Pool.Scratch(), verdict, a.TrialEnv())
-	if err != nil || would.Result.Duplicate {
-		return err
-	}
-	var wanted []event.HoldInfo
-	for _, id := range ids {
-		item, err := review.InContext(r.Context(), id, 0)
-		if err != nil {
-			return err
-		}
-		if !item.Erased {
-			wanted = append(wanted, item.HoldInfo())
-		}
-	}
-	return a.KeepViolations(r.Context(), wanted, core.AsksWhatIf(r))
 }
