@@ -198,7 +198,7 @@ func (a *API) issueBotToken(
 		return chat.Refuse(chat.CodeUnsupported, "this node serves no bot API")
 	}
 	origin := a.core.OriginOf(core.CallerOf(r), a.NewID())
-	origin.Reason = asked.Reason
+	origin.Reason, origin.Unforced = asked.Reason, asked.Unforced
 	err := a.core.Submit(w, r, origin, command, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, token.secret(a.PageURL(), out.Offset))
 	})

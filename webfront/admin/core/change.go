@@ -122,6 +122,9 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	if AsksWhatIf(r) {
 		return a.Foresee(r.Context(), w, req)
 	}
+	if err := a.checkLossesForOlderLeader(req); err != nil {
+		return err
+	}
 	res, err := a.Pool.Submit(r.Context(), req)
 	if needsSecond(err) && CallerOf(r).Roles.May(roles.ApprovalDecide) {
 		return a.Ask(r.Context(), w, o, c)
@@ -138,6 +141,20 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	warnOfLastManager(w, before, req)
 	a.Confirmed(r.Context(), w, res.Offset)
 	return done(res)
+}
+
+// checkLossesForOlderLeader refuses an unconfirmed loss during an upgrade, because a leader of release 0.7 would not.
+func (a *Server) checkLossesForOlderLeader(req chat.Request) error {
+	if !req.Unforced || a.Pool.State().Uses(event.Format08) {
+		return nil
+	}
+	env := a.TrialEnv()
+	env.Trial = false // a trial needs no confirmation
+	_, err := chat.Decide(a.Pool.Scratch(), req, env)
+	if err != nil && chat.AsRefusal(err).Code == chat.CodeNeedsForce {
+		return err
+	}
+	return nil // the leader decides everything else
 }
 
 // CheckRetirement refuses a command that retires deliveries while the node objects. The rules cannot know of that.

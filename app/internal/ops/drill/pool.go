@@ -72,8 +72,7 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	_, _ = rand.Read(b) // never fails
 	p := &Pool{o: o, sandbox: o.Sandbox, name: "drill-" + hex.EncodeToString(b[:3]), password: hex.EncodeToString(b)}
 	var err error
-	ownObjects := func([]string) error { return nil } // a drill changes nothing else
-	if p.api, err = apiclient.New(apiclient.Options{Dir: o.Dir.Dir, Force: ownObjects}); err != nil {
+	if p.api, err = apiclient.New(apiclient.Options{Dir: o.Dir.Dir, Force: acceptLosses}); err != nil {
 		return nil, err
 	}
 	for _, n := range o.Dir.Nodes {
@@ -118,9 +117,12 @@ func (p *Pool) chooseLoadBalancer(ctx context.Context) error {
 		return err
 	}
 	p.balancer = balancer
-	p.api, err = apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: p.o.Server})
+	p.api, err = apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: p.o.Server, Force: acceptLosses})
 	return err
 }
+
+// acceptLosses confirms every loss, because a drill changes only its own objects.
+func acceptLosses([]string) error { return nil }
 
 func (p *Pool) reachesAllNodes(ctx context.Context) bool {
 	return together(p.nodes, func(id event.NodeID) error {
