@@ -63,7 +63,7 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	var was, is, other objects.User
 	api("GET", "/users/alice", "", &was)
 	api("PATCH", "/users/alice", `{"address":"alicia"}`, &is)
-	api("POST", "/users", `{"user":"alice","display_name":"Another","password":"parley"}`, &other)
+	api("POST", "/users?force=true", `{"user":"alice","display_name":"Another","password":"parley"}`, &other)
 	if is.ID != was.ID || other.ID == was.ID || fmt.Sprint(is.FormerAddresses, other.EarlierOwners) != "[sip:alice@contoso.test] [sip:alicia@contoso.test]" {
 		t.Errorf("%+v\n%+v\n%+v", was, is, other)
 	}

@@ -72,8 +72,8 @@ func TestCanariesAreKept(t *testing.T) {
 	c.left("hidden", append(kept, "old", "old and hidden")...)
 
 	api("PATCH", "/categories/Trading?force=true", `{"keep_at_least_days":0}`, nil)
-	api("PATCH", "/rooms/Desk", `{"category":"Brief"}`, nil)
-	api("DELETE", "/categories/Trading", "", nil)
+	api("PATCH", "/rooms/Desk?force=true", `{"category":"Brief"}`, nil)
+	api("DELETE", "/categories/Trading?force=true", "", nil)
 	api("POST", "/categories/Brief/purge", "{}", nil)
 	refused()
 	if due, err := c.n.files.Due(t.Context(), time.Now().Add(48*time.Hour)); len(due) > 0 || err != nil {

@@ -173,7 +173,7 @@ export async function hits(values, signal, matter) {
     return { first: items[0], more: page.total > page.rows.length };
   });
   more.hidden = total <= rows.length;
-  const steps = matter ? { links: [], note: null } : nextSteps(values, rows, total, Boolean(plainWords));
+  const steps = matter ? { links: [], note: null } : nextSteps(values, rows, total);
   const next = el("div", { class: "choices" }, status, csvButton("/messages/page", question), ...steps.links);
   return el("div", { class: "stack" }, ...notes, next, steps.note, list, more);
 }
@@ -181,14 +181,13 @@ export async function hits(values, signal, matter) {
 /**
  * nextSteps returns the links from a search to a hold and to an export, and a note on what becomes of its words.
  * @param {Record<string, any>} values of the form @param {Hit[]} rows @param {number} total
- * @param {boolean} plainWords the words were not understood as a query
  */
-function nextSteps(values, rows, total, plainWords) {
+function nextSteps(values, rows, total) {
   const { user_uri, with_rooms, with_conversations, room, start_date, end_date } = values;
   const inRooms = rows.every((h) => h.room_id && h.kind !== "blocked");
   const everything = total === rows.length && inRooms && !user_uri && !room; // then a case is about these rooms
   const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
-  const filter = !values.match_clause && !plainWords ? values.filter : "";
+  const filter = values.match_clause ? "" : values.filter;
   const period = { since: start_date, until: end_date };
   const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date, filter };
   const toExport = { user: user_uri, with_rooms, with_conversations, room: rooms, ...period, filter };
