@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 
 	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
@@ -51,6 +52,9 @@ func (r Reviewed) Limit(ctx context.Context, room event.RoomID, upTo event.Offse
 	return min(upTo, reviewed), nil
 }
 
+// Violations returns the messages of a room that violations keep, ascending.
+type Violations func(ctx context.Context, s *chat.State, room event.RoomID) ([]event.MessageRef, error)
+
 // Plan is the result for one room.
 type Plan struct {
 	Until    event.Time // messages up to this time have expired
@@ -63,12 +67,16 @@ type Plan struct {
 	Links map[event.FileID]uint64
 	// Keeps has what holds keep, with all versions, and what minimum retentions keep.
 	Keeps []event.Keep
+
+	violations []event.MessageRef    // they stay, and are not counted
+	idle       []*chat.PurgeMessages // commands between violations, for which no due message is known
 }
 
 // LookAt plans the purges of a room for messages up to a time. now decides what a shortest retention still keeps.
-// receipts is the offset up to which all feeds have delivered: later messages are not purged yet.
+// receipts is the offset up to which all feeds have delivered: later messages are not purged yet. Nor are
+// the violations, which ascend.
 func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time, receipts event.Offset,
-	read History, keptVersions KeptVersions,
+	read History, keptVersions KeptVersions, violations ...event.MessageRef,
 ) (Plan, error) {
 	held := s.Keeps(room.ID)
 	versions, err := keptVersions(ctx, s, room.ID, held)
@@ -76,6 +84,7 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 		return Plan{}, fmt.Errorf("cannot find the edited messages of room %s: %w", room.ID, err)
 	}
 	p := Plan{Until: until, Keeps: slices.Concat(held, versions, s.Shortest(room.ID).Keeps(now))}
+	p.violations = violations
 	err = p.addExpired(ctx, s, room, receipts, read)
 	if err != nil || !s.Uses(event.Format08) { // until then, each hold keeps all messages
 		return p, err
@@ -121,6 +130,7 @@ func (p *Plan) addExpired(ctx context.Context, s *chat.State, room chat.Room, re
 			switch {
 			case keptBy(p.Keeps, m):
 				p.Held++
+			case event.HasOffset(p.violations, m.Offset):
 			case m.Offset > receipts:
 				p.Waiting++
 				p.countLinks(m)
@@ -128,7 +138,7 @@ func (p *Plan) addExpired(ctx context.Context, s *chat.State, room chat.Room, re
 				p.Due++
 				p.countLinks(m)
 				ref := event.MessageRef{MessageID: m.ID, Offset: m.Offset}
-				if open == nil {
+				if open == nil || p.hasViolationBetween(open.Last.Offset, m.Offset) {
 					open, ranged = &chat.PurgeMessages{Room: room.ID, First: ref, Until: p.Until}, 1
 					p.Commands = append(p.Commands, open)
 				}
@@ -140,29 +150,41 @@ func (p *Plan) addExpired(ctx context.Context, s *chat.State, room chat.Room, re
 	return nil
 }
 
+// hasViolationBetween also finds a violation that is hidden, and so is not in the history.
+func (p *Plan) hasViolationBetween(after, before event.Offset) bool {
+	next := sort.Search(len(p.violations), func(i int) bool { return p.violations[i].Offset > after })
+	return next < len(p.violations) && p.violations[next].Offset < before
+}
+
 // Unlogged visits the messages of a room that are not in the history, because it was off or they are hidden.
 type Unlogged func(
 	ctx context.Context, s *chat.State, room event.RoomID, visit func(event.Offset, event.Principal, event.Time),
 ) error
 
-// CountUnlogged adds the messages that are not in the history to the counts. The commands cover them already.
+// CountUnlogged adds the messages that are not in the history to the counts. The commands cover them already. It
+// drops the commands that violations would otherwise cause every day, although nothing is left between them.
 func (p *Plan) CountUnlogged(
 	ctx context.Context, s *chat.State, room event.RoomID, receipts event.Offset, each Unlogged,
 ) error {
 	if trail := s.Holds().Trail(room); trail.First.MessageID == 0 || trail.FirstAt > p.Until {
 		return nil
 	}
-	return each(ctx, s, room, func(offset event.Offset, by event.Principal, at event.Time) {
+	err := each(ctx, s, room, func(offset event.Offset, by event.Principal, at event.Time) {
 		switch {
-		case at > p.Until:
+		case at > p.Until || event.HasOffset(p.violations, offset):
 		case !p.Unseen || keptBy(p.Keeps, &history.Message{Offset: offset, By: by, At: at}):
 			p.Held++
 		case offset > receipts:
 			p.Waiting++
 		default:
 			p.Due++
+			p.idle = slices.DeleteFunc(p.idle, func(c *chat.PurgeMessages) bool {
+				return c.First.Offset <= offset && offset <= c.Last.Offset
+			})
 		}
 	})
+	p.Commands = slices.DeleteFunc(p.Commands, func(c *chat.PurgeMessages) bool { return slices.Contains(p.idle, c) })
+	return err
 }
 
 func (p *Plan) countLinks(m *history.Message) {
@@ -186,9 +208,31 @@ func (p *Plan) unseen(t *holds.Trail, s *chat.State, receipts event.Offset) {
 	if c.Last.Offset > receipts {
 		c.Last.Offset = receipts
 	}
-	if c.First.Offset <= c.Last.Offset {
-		p.Commands = append(p.Commands, c)
+	parts := around(c, p.violations)
+	p.Commands = append(p.Commands, parts...)
+	if len(p.violations) > 0 {
+		p.idle = parts
 	}
+}
+
+// around splits a purge, so that its range has none of some messages, which ascend.
+func around(whole *chat.PurgeMessages, spared []event.MessageRef) (parts []*chat.PurgeMessages) {
+	first := whole.First
+	addUpTo := func(last event.MessageRef) {
+		if first.MessageID <= last.MessageID && first.Offset <= last.Offset {
+			part := *whole
+			part.First, part.Last = first, last
+			parts = append(parts, &part)
+		}
+	}
+	for _, m := range spared {
+		if first.Offset <= m.Offset && m.Offset <= whole.Last.Offset {
+			addUpTo(event.MessageRef{MessageID: m.MessageID - 1, Offset: m.Offset - 1})
+			first = event.MessageRef{MessageID: m.MessageID + 1, Offset: m.Offset + 1}
+		}
+	}
+	addUpTo(whole.Last)
+	return parts
 }
 
 func keptBy(keeps []event.Keep, m *history.Message) bool {

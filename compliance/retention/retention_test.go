@@ -474,6 +474,34 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 	}
 }
 
+func TestViolationsCauseNoEmptyPurges(t *testing.T) {
+	w := newWorld(t)
+	w.must(&chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
+	info := event.CategoryInfo{Name: "g", Allowed: []event.Principal{"*"}, ChatHistory: true, RetentionDays: 1}
+	category := w.must(&chat.CreateCategory{Info: info}).Result.Category
+	id := w.must(&chat.CreateRoom{Info: event.RoomInfo{Name: "desk", Category: category}}).Result.Room
+	var all []event.MessageRef
+	for n := range uint64(5) {
+		old := chat.ImportedMessage{ID: n + 1, Author: "sip:a@contoso.test", PostedAt: 1, Text: "old"}
+		w.must(&chat.ImportMessages{Room: id, Source: "old.test", Messages: []chat.ImportedMessage{old}})
+		all = append(all, event.MessageRef{MessageID: n + 1, Offset: w.state.Offset()})
+	}
+	room, _ := w.State().Room(id)
+	for _, want := range []int{3, 0} {
+		p, err := retention.LookAt(t.Context(), w.State(), room, w.now(), retention.Over(w.now(), 1), w.slowest(),
+			w.read, noVersions, all[1], all[3])
+		if err != nil || len(p.Commands) != want || p.Due != want {
+			t.Fatalf("got %+v (%v), want %d purges of one message", p, err, want)
+		}
+		for _, c := range p.Commands {
+			w.must(c)
+		}
+	}
+	if left, err := w.read(t.Context(), id, 1, 5); err != nil || len(left) != 2 {
+		t.Errorf("%d messages are left: %v", len(left), err)
+	}
+}
+
 func TestPurgeNoticesAReportMadeMeanwhile(t *testing.T) {
 	t.Run("while it reads the room", func(t *testing.T) { purgeWithReportAfterQuery(t, 1) })
 	t.Run("while its command is on the way", func(t *testing.T) { purgeWithReportAfterQuery(t, 2) })

@@ -47,6 +47,8 @@ type Config struct {
 	Unlogged Unlogged
 	// Reviewed keeps the messages that reviews need. It must know the events of Pool.State. It may be nil.
 	Reviewed Reviewed
+	// Violations keeps the messages of violations until their release. It may be nil.
+	Violations Violations
 }
 
 // Job returns the row for a node's table of jobs that purges expired messages while the node leads.
@@ -60,6 +62,9 @@ func Job(c Config) jobs.Job {
 	if c.Guard == nil {
 		c.Guard = func() error { return nil }
 	}
+	if c.Violations == nil {
+		c.Violations = func(context.Context, *chat.State, event.RoomID) ([]event.MessageRef, error) { return nil, nil }
+	}
 	r := &runner{Config: c}
 	return jobs.Job{Name: "retention", Does: "removes expired messages",
 		Every: c.Every, Retry: min(c.Every, time.Minute), HangsAfter: jobs.Never, LeaderOnly: true, Deletes: true,
@@ -72,6 +77,7 @@ type expiry struct {
 	epoch    event.Offset // of the holds
 	room     event.Offset // revision of the room
 	imported uint64
+	kept     int // by violations
 }
 
 // looked describes when a room was read last, and what is left in it.
@@ -132,8 +138,12 @@ func (r *runner) pass(ctx context.Context) error {
 // waiting for months.
 func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Room, until event.Time) (looked, error) {
 	before := r.rooms[room.ID]
+	violations, err := r.Violations(ctx, s, room.ID)
+	if err != nil {
+		return looked{}, err
+	}
 	present := expiry{until: until, epoch: s.Holds().Epoch(), room: room.Revision,
-		imported: s.Holds().Trail(room.ID).Imported}
+		imported: s.Holds().Trail(room.ID).Imported, kept: len(violations)}
 	if present == before.expiry && before.waiting == 0 {
 		return before, nil
 	}
@@ -163,8 +173,11 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 func (r *runner) plan(
 	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
 ) (Plan, error) {
-	now := r.Now()
-	p, err := LookAt(ctx, s, room, now, until, limit, r.History, r.KeptVersions)
+	violations, err := r.Violations(ctx, s, room.ID) // after the limit, which has the items that are being closed
+	if err != nil {
+		return Plan{}, err
+	}
+	p, err := LookAt(ctx, s, room, r.Now(), until, limit, r.History, r.KeptVersions, violations...)
 	if err == nil && r.Unlogged != nil {
 		err = p.CountUnlogged(ctx, s, room.ID, limit, r.Unlogged)
 	}

@@ -156,6 +156,7 @@ const (
 	KindMessageReviewed          Kind = 198
 	KindReportNoted              Kind = 199
 	KindContentScreened          Kind = 200
+	KindViolationReleased        Kind = 201
 	KindFactorAdded              Kind = 205
 	KindFactorRemoved            Kind = 206
 	KindFactorUsed               Kind = 207
@@ -322,6 +323,7 @@ var declaredKinds = []row{
 	rowOf[MessageReviewed](),
 	rowOf[ReportNoted](),
 	rowOf[ContentScreened](),
+	rowOf[ViolationReleased](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
 	rowOf[FactorUsed](),
@@ -782,6 +784,9 @@ func (*ReportNoted) Kind() Kind { return KindReportNoted }
 
 // Kind implements Event.
 func (*ContentScreened) Kind() Kind { return KindContentScreened }
+
+// Kind implements Event.
+func (*ViolationReleased) Kind() Kind { return KindViolationReleased }
 
 // Kind implements Event.
 func (*FactorAdded) Kind() Kind { return KindFactorAdded }
@@ -2430,6 +2435,10 @@ func (m *UserRenamed) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	wire.Str(c, 2, &m.To)
 	c.Sub(3, m.Info.Code)
+}
+
+func (m *ViolationReleased) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Verdict)
 }
 
 func (m *VotersChosen) code(c *wire.Coder) {

@@ -69,7 +69,7 @@ func (e *Envelope) StoredBy() Principal {
 // WithoutOversight returns a copy of a post as its stored bytes and its body have it, if it is concealed.
 func (e *Posted) WithoutOversight() Posted {
 	rest := *e
-	rest.Supervisions, rest.FileToReview, rest.Match = nil, false, nil
+	rest.Supervisions, rest.FileToReview, rest.Match, rest.Files = nil, false, nil, nil
 	return rest
 }
 
@@ -92,8 +92,10 @@ func (c *concealment) take(meta *Meta, e Event) Event {
 	switch v := e.(type) {
 	case *Posted:
 		c.restOfPost = v.WithoutOversight()
-		if len(v.Supervisions) > 0 || v.FileToReview || v.Match != nil {
-			c.fieldsOfPost = Posted{Supervisions: v.Supervisions, FileToReview: v.FileToReview, Match: v.Match}
+		if len(v.Supervisions) > 0 || v.FileToReview || v.Match != nil || len(v.Files) > 0 {
+			c.fieldsOfPost = Posted{
+				Supervisions: v.Supervisions, FileToReview: v.FileToReview, Match: v.Match, Files: v.Files,
+			}
 			c.fields = &c.fieldsOfPost
 		}
 		if v.Match != nil {

@@ -1,6 +1,11 @@
 package event
 
-import "parley/log/wire"
+import (
+	"cmp"
+	"slices"
+
+	"parley/log/wire"
+)
 
 // LinkKind says what a link in a message refers to.
 type LinkKind string
@@ -206,4 +211,12 @@ func (*HistoryRead) traits() KindTraits {
 		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
 		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
+}
+
+// HasOffset reports whether one of some messages, which ascend, is the event at an offset.
+func HasOffset(messages []MessageRef, offset Offset) bool {
+	_, found := slices.BinarySearchFunc(messages, offset, func(m MessageRef, o Offset) int {
+		return cmp.Compare(m.Offset, o)
+	})
+	return found
 }

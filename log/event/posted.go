@@ -33,6 +33,9 @@ type Posted struct {
 	// Match is set if a content policy has flagged the message. Before Format08 a ContentMatched followed instead.
 	// MatchOf reads both forms.
 	Match *PostedMatch `json:",omitempty" since:"v0.8"`
+
+	// Files has the uploaded files among the Links. Unlike Links, it outlasts an erasure.
+	Files []FileID `json:",omitempty" since:"v0.8"`
 }
 
 func (*Posted) traits() KindTraits {
@@ -77,6 +80,7 @@ func (e *Posted) code(c *wire.Coder) {
 	c.Bool(9, &e.OtherSender)
 	c.Bool(10, &e.FileToReview)
 	wire.Optional(c, 11, &e.Match, (*PostedMatch).code)
+	wire.Strs(c, 12, &e.Files)
 	e.Traits.code(c)
 }
 func (e *Posted) codeBody(c *wire.Coder) {

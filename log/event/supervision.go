@@ -204,6 +204,22 @@ func (*MessageReviewed) traits() KindTraits {
 	}
 }
 
+// ViolationReleased says that a violation no longer keeps its text. It names the verdict, because the id of the item
+// would reveal the text.
+//
+//wiregen:kind 201
+type ViolationReleased struct {
+	Verdict Offset `wire:"1" hidden:"label" siem:"send"` // of the latest MessageReviewed with VerdictViolation
+}
+
+func (*ViolationReleased) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.8", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Reveals: RevealsSupervision, Sentence: "Released the text of a violation",
+	}
+}
+
 // ReportNoted has the note of the verdict on a report, which is the event before it. Such a note may name the reporter,
 // so it is as secret as the report. It is erased only from Format06 on.
 //

@@ -16,7 +16,7 @@ func TestNewFieldsOfMessagesAreTraits(t *testing.T) {
 	// A post cannot have these.
 	const ofTheImport = " Former SourceID AuthorName Answers Awaits Pinned Reactions VersionOf "
 	// Clients choose traits, and must not choose these.
-	const notForClients = " Supervisions OtherSender FileToReview Match Bot "
+	const notForClients = " Supervisions OtherSender FileToReview Match Files Bot "
 	for _, in := range []reflect.Type{reflect.TypeFor[Posted](), reflect.TypeFor[MessageImported]()} {
 		for i := range in.NumField() {
 			if name := in.Field(i).Name; !strings.Contains(older+ofTheImport+notForClients, " "+name+" ") {

@@ -867,6 +867,11 @@ type Target = rooms.Target
 // UploadFile records a file whose content a majority of the nodes has. Messages can link to it from then on.
 type UploadFile = rooms.UploadFile
 
+// UploadsIn returns the uploaded file of each link that has one.
+func UploadsIn(links []event.Link) (files []event.FileID) {
+	return rooms.UploadsIn(links)
+}
+
 // Version is the newest version of a message, as the caller's node read it in its history. The state does not have it. An empty
 // MessageRef means that there is no such message.
 type Version = rooms.Version

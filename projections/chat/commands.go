@@ -40,6 +40,7 @@ var commands = []row{
 	command(243, admins(roles.PoolItself), supervision.Decider.ClosePeriod),
 	command(244, anyUser(roles.ActAsUser), supervision.Decider.ReportMessage),
 	command(245, admins(roles.Review), supervision.Decider.Review),
+	command(246, admins(roles.HoldChange), supervision.Decider.ReleaseViolation),
 
 	command(20, admins(roles.CategoryChange), rooms.Decider.CreateCategory),
 	command(21, admins(roles.CategoryChange), rooms.Decider.ChangeCategory),

@@ -124,6 +124,33 @@ func TestContentPoliciesFlagFilesThatAreReadLater(t *testing.T) {
 	s.expectForFile(pool, read, "file_read")
 }
 
+func TestContentPoliciesOfTheUploadReadTheFile(t *testing.T) {
+	s, room := newFileScene(t)
+	info := event.ContentPolicyInfo{Action: event.ActionFlag, Files: true, Users: []event.Principal{user("alice")}}
+	s.contentPolicy("secrets", info, "secret")
+	var reads []*chatcmd.RecordFileRead
+	for _, nextCovered := range []string{"bob", "carol"} {
+		uploaded := s.must(as("alice"), s.screened(room, "", ""))
+		reads = append(reads, &chatcmd.RecordFileRead{File: uploaded.Result.File, Upload: s.s.Offset(), Room: room,
+			Uploader: user("alice"), UploadedAt: s.s.At(), Outcome: event.FileComplete, Text: "a secret"})
+		info.Users = []event.Principal{user(nextCovered)}
+		s.contentPolicy("secrets", info, "secret")
+	}
+	pool := Origin{By: event.NodePrincipal("n1"), Node: "n1"}.AsPool()
+	for i, want := range []string{`file_read flagged("a secret")`, "file_read passed"} {
+		var err error
+		if reads[i].Matches, err = s.s.MatchFile(nil, reads[i]); err != nil {
+			t.Fatal(err)
+		}
+		reads[i].FilesRevision = s.s.Offset()
+		s.expectForFile(pool, reads[i], want)
+		s.must(pool, reads[i])
+		if left, _ := s.s.MatchFile(nil, reads[i]); len(left.Policies) > 0 {
+			t.Errorf("the state still has the policies of a file that is read: %+v", left)
+		}
+	}
+}
+
 func TestUnreadableDocumentsAreFlaggedAndPicturesAreNot(t *testing.T) {
 	s, room := newFileScene(t)
 	info := event.ContentPolicyInfo{Action: event.ActionBlock, Files: true, Unreadable: event.UnreadableFlagDocuments}

@@ -3,19 +3,20 @@ package chat
 import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
+	"parley/projections/chat/internal/oversight"
 	"parley/projections/chat/internal/rules/content"
 )
 
 // ContentPolicyCovers reports whether a policy applies to what an author writes in a category. Its users must be
 // sorted.
 func (s *State) ContentPolicyCovers(info *event.ContentPolicyInfo, author event.Principal, in event.CategoryID) bool {
-	return content.Covers(&s.state, info, author, in)
+	return oversight.Covers(s.state.Dir, info, author, in)
 }
 
 // MatchFile finds the terms of the content policies that read a file in its text. That can take a second.
 func (s *State) MatchFile(lexicons *Lexicons, read *chatcmd.RecordFileRead) (chatcmd.FileMatches, error) {
 	uploader, _ := s.Author(read.Uploader, read.UploadedAt)
-	return content.PoliciesOfFile(&s.state, uploader, read.Room).Match(lexicons, read.Text)
+	return content.PoliciesOfFile(&s.state, uploader, read.Room, read.Upload).Match(lexicons, read.Text)
 }
 
 // ChecksFiles reports whether any content policy checks the contents of files.
@@ -34,7 +35,7 @@ func (s *State) ChecksFiles() bool {
 func (s *State) ScreenUpload(lexicons *Lexicons, uploader event.Principal, room event.RoomID,
 	read func() (chatcmd.UploadScreening, error),
 ) (out chatcmd.UploadScreening, err error) {
-	policies := content.PoliciesOfFile(&s.state, uploader, room)
+	policies := content.PoliciesOfFile(&s.state, uploader, room, 0)
 	if policies.CouldBlock() && s.ReadsFiles() {
 		if out, err = read(); err != nil {
 			return out, err

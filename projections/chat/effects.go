@@ -97,6 +97,8 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 		return edit
 	case *event.CategoryChanged:
 		return categoryChange(v.Category, &d.State.CategoryTable.Get(v.Category).Info, &v.Info)
+	case *event.PolicyGranted:
+		return d.liftedBans(v)
 	case *event.PoolResumed:
 		return resumption(v)
 	case *event.HoldSet:

@@ -218,16 +218,21 @@ func TestPoliciesOfGroupsLockNoAdministratorOut(t *testing.T) {
 	}
 }
 
-func TestASecondPolicyLiftsNoBan(t *testing.T) {
-	helpDesk := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
-	for _, grantee := range []string{"bob", "team", "desk"} {
+func TestASecondPolicyLiftsNoBanUnasked(t *testing.T) {
+	confirmed := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
+	unasked := confirmed
+	unasked.Unforced = true
+	for _, grants := range [][2]string{{"bob", "bob"}, {"team", "team"}, {"desk", "desk"}, {"team", "bob"}} {
 		a := newArrival(t)
-		a.run("off:" + grantee)
-		if _, _, err := a.do(helpDesk, a.step("on:"+grantee)); !strings.Contains(fmt.Sprint(err), "policy user:off") {
-			t.Errorf("a second grant to %s: %v", grantee, err)
+		banned, allowed := grants[0], grants[1]
+		a.run("join:team off:" + banned)
+		_, _, err := a.do(unasked, a.step("on:"+allowed))
+		if err == nil || AsRefusal(err).Code != CodeNeedsForce || !strings.Contains(err.Error(), "policy user:off") {
+			t.Errorf("a grant to %s after a ban of %s: %v", allowed, banned, err)
 		}
-		for _, verb := range []string{"none:", "on:", "off:"} {
-			a.must(helpDesk, a.step(verb+grantee))
+		a.must(confirmed, a.step("on:"+allowed))
+		for _, verb := range []string{"off:", "none:", "on:"} {
+			a.must(unasked, a.step(verb+banned))
 		}
 	}
 }

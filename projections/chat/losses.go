@@ -2,6 +2,7 @@ package chat
 
 import (
 	"fmt"
+	"slices"
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/rules/effect"
@@ -44,19 +45,46 @@ func (d decider) refuseUsersLoss(out Decision) (Decision, error) {
 	return out, nil
 }
 
-// refuseUnforcedLoss refuses the losses that an administrator has not confirmed. Where approvals are on, each of them
-// needs an approval instead.
+// refuseUnforcedLoss refuses the losses that an administrator has not confirmed. An approval counts as a confirmation.
 func (d decider) refuseUnforcedLoss(out Decision) (Decision, error) {
-	if !d.Unforced || d.Env.Trial || len(out.Result.Lowered) == 0 {
+	if !d.Unforced || d.Env.Trial {
+		return out, nil
+	}
+	losses := selectEffects(out.Effects, func(e effect.Effect) bool {
+		needsApproval := d.hasApprovals() && e.NeedsApproval()
+		return needsForce(e) && !needsApproval
+	})
+	if len(losses) == 0 {
 		return out, nil
 	}
 	if err := checkFreshness(&d.Origin, out.Effects); err != nil { // first, so that nobody confirms in vain
 		return Decision{}, err
 	}
-	if losses := selectEffects(out.Effects, needsForce); len(losses) > 0 {
-		return Decision{}, RefuseUnforced(d.By, wordsOf(losses))
+	return Decision{}, RefuseUnforced(d.By, wordsOf(losses))
+}
+
+// liftedBans returns the effect of a grant that allows chat to somebody to whom another grant forbids it. Granting no
+// policy is the way to lift a ban, and a pool that forbids chat by default bans nobody.
+func (d decider) liftedBans(granted *event.PolicyGranted) effect.Effect {
+	book := &d.State.Book
+	if next, exists := book.Policy(granted.Scope); !exists || !next.Info.Enabled {
+		return effect.Effect{}
 	}
-	return out, nil
+	var bans []string
+	for _, grantee := range granted.Grantees() {
+		banned := grantee
+		if d.State.Dir.User(grantee) != nil {
+			banned = book.Choose(grantee).Grantee
+		}
+		if ban, exists := book.Policy(book.Granted(banned)); exists && !ban.Info.Enabled {
+			bans = append(bans, fmt.Sprintf("policy %s forbids it to %s", ban.Scope, d.State.Called(banned)))
+		}
+	}
+	if len(bans) == 0 {
+		return effect.Effect{}
+	}
+	return effect.OnPool(effect.LiftBan).
+		Described("%s", coverage.Because("allow chat in spite of a ban", slices.Compact(bans)))
 }
 
 func needsForce(e effect.Effect) bool { return e.Kind.NeedsForce() }

@@ -48,3 +48,14 @@ func TestStateKeepsNothingSecretOfAReport(t *testing.T) {
 		t.Error("the state depends on the content of a report")
 	}
 }
+
+func TestReportOfAMessageThatWasJustRemoved(t *testing.T) {
+	s, room := markPool(t)
+	report := &chatcmd.ReportMessage{
+		Report: event.Report{Room: room, MessageID: 1, Offset: 1, Reason: event.ReportOther}, Seen: s.s.Offset()}
+	s.must(as("alice"), report)
+	s.must(admin, &RemoveMessages{Room: room, Messages: []event.MessageRef{{MessageID: 1, Offset: 1}}})
+	if _, _, err := s.do(as("alice"), report); err == nil || AsRefusal(err).Cause != chatcmd.CauseOutdatedMessage {
+		t.Errorf("the report must be looked up again: %v", err)
+	}
+}

@@ -128,6 +128,19 @@ func TestLife(t *testing.T) {
 	}
 }
 
+func TestRebuildKnowsTheFilesOfAnErasedMessage(t *testing.T) {
+	b := open(t)
+	b.upload(plan, 1)
+	posted := b.log.Add(event.Draft{
+		Meta:  event.Meta{By: "sip:alice@contoso.test", Room: room, Salted: true, Concealed: true},
+		Event: &event.Posted{MessageID: 1, Text: "x", Files: []event.FileID{plan}}, // an erasure takes the links
+	})
+	removal := b.add(room, &event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1, Offset: posted}}})
+	if f, _, err := b.Get(plan); err != nil || f.LastMessage != posted || f.LastRemoval != removal || f.Shown() {
+		t.Errorf("got %+v, %v", f, err)
+	}
+}
+
 // Users cannot have a file any more when its author has replaced or withdrawn all messages with it. The file lives as long as these
 // messages, for archives.
 func TestReplaced(t *testing.T) {

@@ -153,6 +153,24 @@ func (f *Files) ShownAfter(file *File, t event.Time) (shown bool, err error) {
 	return shown, err
 }
 
+// MessagesWith returns the messages of a room that link to one of some files, including hidden and replaced ones.
+func (f *Files) MessagesWith(room event.RoomID, ids []event.FileID) (found []event.MessageRef, err error) {
+	r, err := f.reader()
+	if err != nil {
+		return nil, err
+	}
+	var damage error
+	isWanted := func(id event.FileID) bool { return slices.Contains(ids, id) }
+	err = r.Scan(messageKey(room, 0), append(messageKey(room, math.MaxUint64), 0), func(k, row []byte) bool {
+		var m message
+		if damage = wire.Unmarshal(row, &m); slices.ContainsFunc(m.files, isWanted) {
+			found = append(found, event.MessageRef{MessageID: binary.BigEndian.Uint64(k[len(k)-8:]), Offset: m.offset})
+		}
+		return damage == nil
+	})
+	return found, errors.Join(err, damage)
+}
+
 // LinkedFrom returns the other rooms in which a message links to a file, ascending.
 func (f *Files) LinkedFrom(file *File) (rooms []event.RoomID, err error) {
 	r, err := f.reader()

@@ -147,11 +147,11 @@ func (t table) gone(e *event.Envelope, v *event.FilesRemoved) error {
 // not bring back a file that was withdrawn or removed. A link to the file of another room is noted for legal holds only.
 func (t table) link(e *event.Envelope, m *event.ChatMessage) error {
 	row := message{offset: e.Offset, by: m.By, at: m.At}
-	for _, l := range m.Links {
-		id, ok := chat.ParseFileURI(l.URI)
-		if l.Kind != event.LinkFile || !ok {
-			continue
-		}
+	linked := chat.UploadsIn(m.Links)
+	if posted, ok := e.Event.(*event.Posted); ok && len(posted.Files) > 0 { // they outlast an erasure
+		linked = posted.Files
+	}
+	for _, id := range linked {
 		note := func() error {
 			row.noted = append(row.noted, id)
 			return t.Set(key(rowLink, []byte(id), messageKey(e.Room, m.ID)), wire.Marshal(&message{offset: e.Offset, by: m.By, at: m.At}))

@@ -13,9 +13,11 @@ func TestUnnamedLossNeedsForce(t *testing.T) {
 	f := newFixture(t)
 	f.chatter()
 	want[objects.Hold](f, 200, "PUT", "/holds/h", `{"user_uri":["alice"],"with_rooms":false}`)
+	want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"files":"true"}}`)
 	for _, c := range []struct{ method, path, body, says string }{
 		{"PUT", "/holds/h", `{"user_uri":["bob"]}`, "take alice@contoso.test out of legal hold"},
 		{"PATCH", "/categories/General", `{"retention_days":30}`, "for 30 days instead of for ever"},
+		{"PUT", "/feeds/j", `{"options":{"files":"false"}}`, "no shared files"},
 	} {
 		preview, head := want[adminapi.WhatIf](f, 200, c.method, c.path+"?what_if=true", c.body), f.head()
 		key := []string{adminapi.KeyHeader, c.path}

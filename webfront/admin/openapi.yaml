@@ -3806,6 +3806,9 @@ components:
         item:
           description: its id, such as 1-4711
           type: string
+        kept:
+          description: a violation keeps the text until an officer releases it
+          type: boolean
         matches:
           items:
             $ref: '#/components/schemas/ReviewMatch'
@@ -3815,6 +3818,9 @@ components:
           type: boolean
         may_hold:
           description: the caller can put the text under a legal hold
+          type: boolean
+        may_release:
+          description: the caller can release the text that a violation keeps
           type: boolean
         message_id:
           description: the version under review, if the text was posted
@@ -5715,6 +5721,9 @@ components:
         item:
           description: its id, such as 1-4711
           type: string
+        kept:
+          description: a violation keeps the text until an officer releases it
+          type: boolean
         message_id:
           description: the version under review, if the text was posted
           format: int64
@@ -7274,7 +7283,7 @@ components:
     UserErased:
       properties:
         erased:
-          description: includes what an open review still needs, which goes later
+          description: includes what a review still needs, which goes later
           items:
             $ref: '#/components/schemas/ErasedTexts'
           type: array
@@ -15320,6 +15329,7 @@ paths:
               - escalated
               - overdue
               - closed
+              - kept
               - all
             type: string
         - description: the latest one
@@ -15548,6 +15558,42 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Set a legal hold on what the author of a review item wrote or received on that day
+      tags:
+        - Review
+      x-right: hold.change
+      x-roles:
+        - administrator
+        - compliance-officer
+  /review/items/{item}/release:
+    post:
+      operationId: postReviewItemsByItemRelease
+      parameters:
+        - in: path
+          name: item
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: confirm the losses that the problem needs_force lists
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ItemsReviewed'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Let retention and the erasure of a person take the text that a violation keeps
       tags:
         - Review
       x-right: hold.change

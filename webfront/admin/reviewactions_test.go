@@ -95,7 +95,7 @@ func TestReviewHoldOutlastsRetention(t *testing.T) {
 		if !strings.HasSuffix(hold.Hold, " (2)") {
 			t.Errorf("another hold was replaced: %+v", hold)
 		}
-		s.decide(held, "violation", "held")
+		s.decide(held, "no-issue", "")
 		s.decide(other, "no-issue", "")
 		s.drawSample()
 		s.succeeds("PATCH", "/categories/General", `{"retention_days":1}`)
@@ -172,7 +172,7 @@ func TestReviewNamesWhoErasedTheAuthor(t *testing.T) {
 	item := s.write("alice", chat.Post{Text: "rude"})
 	s.drawSample()
 	s.eraseUser("alice", "")
-	s.decide(item, "violation", "warned")
+	s.decide(item, "no-issue", "")
 	s.runJob(s.leaderJob())
 	s.wantActions(item, s.officer, "hidden by boss, removed by boss")
 }

@@ -72,6 +72,11 @@ func (p *place) beginReport(id uint64, note string) func() event.Offset {
 // closeWithNote lets an officer close an item of the officers' queue, and returns the offset of the note.
 func (f *fixture) closeWithNote(offset event.Offset, note string) event.Offset {
 	f.t.Helper()
+	return f.closeAs(event.VerdictNoIssue, offset, note)
+}
+
+func (f *fixture) closeAs(decision event.Verdict, offset event.Offset, note string) event.Offset {
+	f.t.Helper()
 	if f.pool.State().AdminRoles("admin:olga") == 0 {
 		f.issue("olga", "compliance-officer")
 	}
@@ -82,7 +87,7 @@ func (f *fixture) closeWithNote(offset event.Offset, note string) event.Offset {
 	}
 	officer, _ := roles.Of("compliance-officer")
 	verdict := &chatcmd.ReviewItems{Items: []chatcmd.ReviewedItem{{Facts: item.ItemFacts, Shown: 1}},
-		Verdict: event.VerdictViolation, Note: note, AsOf: f.head()}
+		Verdict: decision, Note: note, AsOf: f.head()}
 	return f.pool.Must(f.t, chat.Origin{By: "admin:olga"}.AsAdministrator(officer), verdict).Offset
 }
 

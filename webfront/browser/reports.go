@@ -61,23 +61,18 @@ func (c *call) report() error {
 	if asked.Room == "" || asked.Message == 0 {
 		return chat.Refuse(chat.CodeInvalid, "a report needs the ids of the room and of the message")
 	}
-	if err := c.learn(); err != nil { // the message, or an earlier report, may have come through another node
-		return err
-	}
-	room, err := c.roomWithID(asked.Room)
-	if err != nil {
-		return err
-	}
-	message, err := c.reportedVersion(room.ID, asked.Message)
-	if err != nil {
-		return err
-	}
 	report := event.Report{
-		Room: room.ID, MessageID: message.ID, Original: cmp.Or(message.Replaces.Original(), message.ID),
-		Offset: message.Offset, Author: message.By, PostedAt: message.At,
+		Room: event.RoomID(asked.Room), MessageID: asked.Message,
 		Reason: asked.Reason, Note: strings.TrimSpace(asked.Note),
 	}
-	if err := c.reportOnce(report); err != nil {
+	var err error
+	for range maxReportTries {
+		err = c.completeAndReport(&report)
+		if err == nil || chat.AsRefusal(err).Cause != chatcmd.CauseOutdatedMessage {
+			break
+		}
+	}
+	if err != nil {
 		return err
 	}
 	report.Reporter = c.in.User
@@ -88,22 +83,48 @@ func (c *call) report() error {
 	return nil
 }
 
+// maxReportTries is how often a message is looked up, if messages of its room are edited or removed meanwhile.
+const maxReportTries = 5
+
+// completeAndReport adds what the history says about the message to a report, and submits the report.
+func (c *call) completeAndReport(report *event.Report) error {
+	if err := c.learn(); err != nil { // the message, or an earlier report, may have come through another node
+		return err
+	}
+	var seen event.Offset
+	if st := c.front.cfg.Pool.State(); st.Uses(event.Format08) {
+		seen = st.Offset() // the history is not behind it
+	}
+	room, err := c.roomWithID(string(report.Room))
+	if err != nil {
+		return err
+	}
+	message, err := c.reportedVersion(room.ID, report.MessageID)
+	if err != nil {
+		return err
+	}
+	report.Room, report.MessageID = room.ID, message.ID
+	report.Original = cmp.Or(message.Replaces.Original(), message.ID)
+	report.Offset, report.Author, report.PostedAt = message.Offset, message.By, message.At
+	return c.reportOnce(&chatcmd.ReportMessage{Report: *report, Seen: seen})
+}
+
 // reportOnce submits a report, unless it repeats one.
-func (c *call) reportOnce(report event.Report) error {
+func (c *call) reportOnce(command *chatcmd.ReportMessage) error {
 	if c.front.cfg.Reviews == nil {
 		return chat.Refuse(chat.CodeUnsupported, "this server takes no reports")
 	}
 	user := c.front.reporterOf(c.in.User)
 	user.turn.Lock()
 	defer user.turn.Unlock()
-	if c.hasReported(&report) {
+	if c.hasReported(&command.Report) {
 		return nil
 	}
 	if user.allowed.Tokens() < 1 {
 		return chat.Refuse(chat.CodeTooFast, "you have reported many messages just now: try again in a minute")
 	}
 	// The command gets a random id. One that follows from user and message would let anybody test a guess.
-	if _, err := c.do(&chatcmd.ReportMessage{Report: report}, event.CommandID{}); err != nil {
+	if _, err := c.do(command, event.CommandID{}); err != nil {
 		return err
 	}
 	user.allowed.Allow() // refused reports do not count

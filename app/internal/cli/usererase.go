@@ -24,7 +24,7 @@ func userEraseCommand(sh *shell.Shell) *cobra.Command {
 		Use:   "erase ADDRESS",
 		Short: "Erase what a person has written, and list what stays",
 		Long: "Answer a request for erasure, as under the GDPR. The command erases the person's messages, files and " +
-			"other texts in all rooms. What a legal hold, a minimum retention, an archive feed or an open review " +
+			"other texts in all rooms. What a legal hold, a minimum retention, an archive feed or a review " +
 			"needs goes later, without another command. It cannot be undone.\n\n" +
 			"The account may be gone, and is not removed.\n\n" + shell.RoleNeeded(roles.MessageRemove),
 		Args: cobra.ArbitraryArgs,

@@ -10,7 +10,7 @@ import (
 type UserErased struct {
 	WhatIf bool            `json:"what_if" doc:"nothing was erased; the other fields say what would be"`
 	User   event.Principal `json:"user"`
-	Erased []ErasedTexts   `json:"erased" doc:"includes what an open review still needs, which goes later"`
+	Erased []ErasedTexts   `json:"erased" doc:"includes what a review still needs, which goes later"`
 	Stays  []KeptTexts     `json:"stays"`
 
 	NeedsApproval []string     `json:"needs_approval,omitempty" doc:"what would need a second administrator, in words"`

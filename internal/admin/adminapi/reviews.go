@@ -29,6 +29,7 @@ type ReviewItem struct {
 	Due         string          `json:"due"`
 	Overdue     bool            `json:"overdue"`
 	BulkAllowed bool            `json:"bulk_allowed" doc:"it can be closed together with other items"`
+	Kept        bool            `json:"kept" doc:"a violation keeps the text until an officer releases it"`
 
 	Policies      []string        `json:"policies,omitempty" doc:"content policies that match; erased with the text"`
 	Verdicts      []ReviewVerdict `json:"verdicts" doc:"oldest first; the last one counts"`
@@ -69,6 +70,7 @@ type ReviewDetails struct {
 
 	MayHide       bool   `json:"may_hide,omitempty" doc:"the caller can hide the message from users"`
 	MayHold       bool   `json:"may_hold,omitempty" doc:"the caller can put the text under a legal hold"`
+	MayRelease    bool   `json:"may_release,omitempty" doc:"the caller can release the text that a violation keeps"`
 	ActionWarning string `json:"action_warning,omitempty" doc:"how these actions can reveal a reporter"`
 }
 
@@ -143,7 +145,7 @@ type EscalateItem struct {
 	Note string `json:"note" doc:"what the next person should look at; required"`
 }
 
-// ItemsReviewed is the answer to a verdict.
+// ItemsReviewed is the answer to a verdict or a release.
 type ItemsReviewed struct {
 	Items   []string      `json:"items"`
 	Count   int           `json:"count" doc:"the number of items"`

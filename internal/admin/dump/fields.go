@@ -22,6 +22,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.FileToReview {
 			l.add("file_to_review", true)
 		}
+		if len(ev.Files) > 0 {
+			l.add("files", valueOf(reflect.ValueOf(ev.Files)))
+		}
 		if ev.Match != nil {
 			l.add("match", valueOf(reflect.ValueOf(ev.Match)))
 		}

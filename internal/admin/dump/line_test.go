@@ -233,6 +233,7 @@ func everyKind() []event.Event {
 			Originals: []event.Original{{Room: room, MessageID: 41, Unresolved: true}}}}},
 		&event.FeedChecked{Feed: "j", Damage: event.FeedDamage{First: 1, Last: 46, Files: 1, Findings: "j is gone"}},
 		&event.ContentScreened{ForRoom: room, Policies: 2},
+		&event.ViolationReleased{Verdict: 46},
 	}
 }
 

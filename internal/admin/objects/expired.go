@@ -32,31 +32,46 @@ func (e *Env) PlanRetention(ctx context.Context, s *chat.State, room chat.Room, 
 // messageTest selects messages by their offset, author and time.
 type messageTest func(event.Offset, event.Principal, event.Time) bool
 
+// neededByReviews returns the offset up to which a room may be purged, and the violations that must stay.
+func (e *Env) neededByReviews(ctx context.Context, s *chat.State, room event.RoomID, receipts event.Offset,
+) (limit event.Offset, violations []event.MessageRef, err error) {
+	if limit, err = retention.Reviewed(e.Traces.ReviewedUpTo).Limit(ctx, room, receipts); err != nil {
+		return 0, nil, err
+	}
+	violations, err = e.Traces.Violations(ctx, s, room)
+	return limit, violations, err
+}
+
 func noMessage(event.Offset, event.Principal, event.Time) bool { return false }
 
 // skippedForReviews selects the messages of a room that would be purged already if there were no reviews.
 func (e *Env) skippedForReviews(ctx context.Context, s *chat.State, room chat.Room, now event.Time,
 	receipts event.Offset,
 ) (messageTest, error) {
-	limit, err := retention.Reviewed(e.Traces.ReviewedUpTo).Limit(ctx, room.ID, receipts)
-	if err != nil || limit == receipts {
+	limit, violations, err := e.neededByReviews(ctx, s, room.ID, receipts)
+	if err != nil || limit == receipts && len(violations) == 0 {
 		return noMessage, err
+	}
+	isNeeded := func(offset event.Offset, _ event.Principal, _ event.Time) bool {
+		return limit < offset || event.HasOffset(violations, offset)
 	}
 	recorded, recordedAt, err := e.Traces.LastPurge(ctx, s, room.ID)
 	if err != nil {
 		return nil, err
 	}
-	assumed, err := e.assumedPurge(ctx, s, room, now, limit)
+	assumed, err := e.assumedPurge(ctx, s, room, now, limit, isNeeded)
 	return func(offset event.Offset, by event.Principal, at event.Time) bool {
 		covers := func(k event.Keep) bool { return k.Covers(offset, by, at) }
 		meant := func(p *event.MessagesPurged) bool { return at <= p.Until && !slices.ContainsFunc(p.Keeps, covers) }
-		return limit < offset && offset <= receipts && (offset < recordedAt && meant(&recorded) || meant(&assumed))
+		wasSkipped := offset < recordedAt && meant(&recorded) || meant(&assumed)
+		return isNeeded(offset, by, at) && offset <= receipts && wasSkipped
 	}, err
 }
 
-// assumedPurge stands for a purge that had to skip everything, which leaves no event. It is empty if a message up to
-// limit is still due, because then the leader has not come by yet.
+// assumedPurge stands for a purge that had to skip everything, which leaves no event. It is empty if a message that
+// no review needs is still due, because then the leader has not come by yet.
 func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, now event.Time, limit event.Offset,
+	isNeeded messageTest,
 ) (event.MessagesPurged, error) {
 	days := s.Retention(room.ID)
 	if days == 0 {
@@ -65,7 +80,7 @@ func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, n
 	for _, pause := range s.DeletionPauses() {
 		now = min(now, pause.Since)
 	}
-	plan, err := e.planWithout(ctx, s, room, now, retention.Over(now, days), limit, noMessage)
+	plan, err := e.planWithout(ctx, s, room, now, retention.Over(now, days), limit, isNeeded)
 	if err != nil || plan.Due > 0 {
 		return event.MessagesPurged{}, err
 	}
@@ -104,17 +119,18 @@ func (e *Env) planWithout(ctx context.Context, s *chat.State, room chat.Room, no
 	return plan, err
 }
 
-// sparingReviews returns the purges of a room without the messages that its open reviews need.
+// sparingReviews returns the purges of a room without the messages that its reviews need.
 func (e *Env) sparingReviews(ctx context.Context, s *chat.State, room chat.Room, plan *retention.Plan, now event.Time,
 	receipts event.Offset,
 ) ([]*chat.PurgeMessages, error) {
 	if e.Traces == nil {
 		return plan.Commands, nil
 	}
-	limit, err := retention.Reviewed(e.Traces.ReviewedUpTo).Limit(ctx, room.ID, receipts)
-	if err != nil || limit == receipts {
+	limit, violations, err := e.neededByReviews(ctx, s, room.ID, receipts)
+	if err != nil || limit == receipts && len(violations) == 0 {
 		return plan.Commands, err
 	}
-	narrower, err := retention.LookAt(ctx, s, room, now, plan.Until, limit, e.History, e.Traces.KeptVersions)
+	narrower, err := retention.LookAt(ctx, s, room, now, plan.Until, limit, e.History, e.Traces.KeptVersions,
+		violations...)
 	return narrower.Commands, err
 }

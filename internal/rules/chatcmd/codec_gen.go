@@ -346,6 +346,13 @@ func (m *RecordSettings) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ReleaseViolation) Code(c *wire.Coder) {
+	c.Sub(1, m.Facts.Code)
+	wire.Uint(c, 2, &m.Verdict)
+	wire.Uint(c, 3, &m.AsOf)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RemoveContentPolicy) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Name)
 }
@@ -358,6 +365,7 @@ func (m *RemoveSupervision) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *ReportMessage) Code(c *wire.Coder) {
 	c.Sub(1, m.Report.Code)
+	wire.Uint(c, 2, &m.Seen)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -32,6 +32,15 @@ type CloseReviewPeriod struct {
 // old messages, so the node has looked up the version that the caller can read.
 type ReportMessage struct {
 	Report event.Report `wire:"1"`
+	// Seen is the last event that the look-up has seen. It is sent only from event.Format08 on.
+	Seen event.Offset `wire:"2"`
+}
+
+// ReleaseViolation lets purges and the erasure of a person take the text that a violation keeps.
+type ReleaseViolation struct {
+	Facts   ItemFacts    `wire:"1"`
+	Verdict event.Offset `wire:"2"` // that keeps the text; 0: none does
+	AsOf    event.Offset `wire:"3"` // as in ReviewItems
 }
 
 // ReviewItems gives one verdict on some items. A verdict on a closed item corrects the earlier one.
@@ -84,3 +93,6 @@ const CauseOutdatedReviews = "outdated_reviews"
 
 // CauseOutdatedHolds is the cause of the refusal of a purge that was planned under other legal holds. No API shows it.
 const CauseOutdatedHolds = "outdated_holds"
+
+// CauseOutdatedMessage is the cause of the refusal of a report whose message may have been removed since its look-up.
+const CauseOutdatedMessage = "outdated_message"

@@ -79,6 +79,7 @@ const (
 	StopFileReading Kind = "stop_file_reading"
 	DeclareBot      Kind = "declare_bot" // the sign-in policies no longer apply to the account
 	EndApprovals    Kind = "end_approvals"
+	LiftBan         Kind = "lift_ban" // a grant that allows chat replaces or overrides one that forbids it
 )
 
 // Edit is a change of an object that is harmless by itself. If it lowers coverage, another effect says so.
@@ -184,6 +185,7 @@ var rules = map[Kind]rule{
 	StopFileReading: {0, always, always, checkingLess},
 	DeclareBot:      {0, always, always, "declaring a bot account"},
 	EndApprovals:    {0, always, always, "turning approvals off"},
+	LiftBan:         {needsForce, never, never, ""},
 
 	Edit: {0, never, never, ""},
 	"":   {0, never, never, ""},

@@ -19,6 +19,8 @@ func (m *Item) Code(c *wire.Coder) {
 	wire.Uint(c, 9, &m.Repeats)
 	c.Bool(20, &m.ForFile)
 	wire.Uint(c, 21, &m.Upload)
+	wire.Uint(c, 22, &m.KeptBy)
+	wire.Uint(c, 23, &m.Release)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -30,6 +30,10 @@ type Item struct {
 	ForFile bool `wire:"20"`
 	// Upload is the offset of the FileUploaded if the item is about the contents of a stored file, else 0.
 	Upload event.Offset `wire:"21"`
+	// KeptBy is the offset of the verdict "violation" that keeps the text until its release, even if the verdict is
+	// corrected. 0: nothing keeps the text of the closed item.
+	KeptBy  event.Offset `wire:"22"`
+	Release event.Offset `wire:"23"` // of the latest event.ViolationReleased, or 0
 }
 
 // IsOpen reports whether the item still needs a verdict. An escalated one does.

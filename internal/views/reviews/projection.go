@@ -27,7 +27,7 @@ type Queue struct {
 func (q *Queue) Name() string { return Name }
 
 // Version implements projections.Projection.
-func (q *Queue) Version() int { return 4 }
+func (q *Queue) Version() int { return 5 }
 
 // IgnoresSessions implements projections.Sessionless.
 func (q *Queue) IgnoresSessions() {}
@@ -73,6 +73,8 @@ func (q *Queue) Apply(w projections.Writer, e event.Envelope) error {
 		return noteShown(rows, &e, v)
 	case *event.MessageReviewed:
 		return addVerdict(rows, &e, v)
+	case *event.ViolationReleased:
+		return release(rows, e.Offset, v)
 	}
 	return projections.Known(e)
 }
@@ -247,12 +249,38 @@ func noteShown(rows store, e *event.Envelope, shown *event.MessagesShown) error 
 
 func addVerdict(rows store, e *event.Envelope, reviewed *event.MessageReviewed) error {
 	by, at, offset := e.By, e.At, e.Offset
+	isViolation := reviewed.Verdict == event.VerdictViolation
+	if isViolation {
+		if err := rows.Set(keyOf(rowViolation, uint64(offset)), itemKey(rowItem, reviewed.Item)); err != nil {
+			return err
+		}
+	}
 	return changeItem(rows, reviewed.Item, func(item *Item) {
+		if isViolation {
+			item.KeptBy = offset
+		}
 		item.Verdict, item.LastReviewer = reviewed.Verdict, by
 		item.Verdicts = append(item.Verdicts, offset)
 		item.WasClosed = item.WasClosed || reviewed.Verdict.Closes()
 		if reviewed.Verdict == event.VerdictEscalated {
 			item.EscalatedBy, item.EscalatedAt = by, at
+		}
+	})
+}
+
+func release(rows store, offset event.Offset, released *event.ViolationReleased) error {
+	var id event.ReviewItem
+	verdict := uint64(released.Verdict)
+	err := rows.Scan(keyOf(rowViolation, verdict), keyOf(rowViolation, verdict+1), func(_, key []byte) bool {
+		id = itemIDAtEnd(key)
+		return false
+	})
+	if err != nil || id.Offset == 0 {
+		return err
+	}
+	return changeItem(rows, id, func(item *Item) {
+		if item.KeptBy == released.Verdict {
+			item.KeptBy, item.Release = 0, offset
 		}
 	})
 }

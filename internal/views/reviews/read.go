@@ -34,6 +34,7 @@ const (
 	Escalated Status = rowEscalated // oldest first
 	Overdue   Status = rowDue       // by due time
 	Closed    Status = rowClosed    // latest verdict first
+	Kept      Status = rowKept      // violations that are not released, oldest first
 	All       Status = rowItem      // oldest first
 )
 
@@ -50,6 +51,8 @@ func (s Status) Includes(item *Item, now event.Time) bool {
 		return item.IsOverdue(now)
 	case Closed:
 		return !item.IsOpen()
+	case Kept:
+		return item.KeptBy != 0
 	}
 	return s == All
 }

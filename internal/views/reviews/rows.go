@@ -18,6 +18,7 @@ const (
 	rowDueHour    = 'h' // queue, hour: how many open items become due in it
 	rowGroup      = 'g' // queue, room, a zero byte, author: group
 	rowLastRead   = 'f' // nothing: offsets of the latest FileRead and of its upload
+	rowViolation  = 'v' // offset of a verdict "violation": queue and offset of its item
 
 	// Lists of items. Their keys end with the item's offset, and they have no values.
 	rowOpen      = 'o' // queue, day, room
@@ -26,6 +27,8 @@ const (
 	rowDue       = 'd' // queue, due time; of open items
 	rowClosed    = 'c' // queue, inverted offset of the last verdict
 	rowNeeded    = 'n' // room, a zero byte, offset of the text, queue; of open items, and of candidates as item 0
+	rowKept      = 'k' // queue; violations that are not released
+	rowKeptText  = 't' // as rowNeeded, for the same items as rowKept
 )
 
 const (
@@ -55,7 +58,11 @@ func reporterKey(room event.RoomID, original uint64, reporter event.Principal) [
 }
 
 func neededKey(room event.RoomID, text event.Offset, by event.ReviewItem) []byte {
-	key := append(keyOf(rowNeeded), room...)
+	return textKey(rowNeeded, room, text, by)
+}
+
+func textKey(row byte, room event.RoomID, text event.Offset, by event.ReviewItem) []byte {
+	key := append(keyOf(row), room...)
 	return append(key, keyOf(0, uint64(text), uint64(by.Supervision), uint64(by.Offset))...)
 }
 
@@ -70,6 +77,12 @@ func lastNumber(b []byte) uint64 {
 		return 0
 	}
 	return binary.BigEndian.Uint64(b[len(b)-numberBytes:])
+}
+
+// itemIDAtEnd returns the id of the item whose queue and offset end a key or value.
+func itemIDAtEnd(b []byte) event.ReviewItem {
+	queue := lastNumber(b[:len(b)-numberBytes])
+	return event.ReviewItem{Supervision: event.SupervisionID(queue), Offset: event.Offset(lastNumber(b))}
 }
 
 // listKey returns the key that an item has, or would have, in the list of a status.
@@ -88,15 +101,15 @@ func listKey(status Status, item *Item) []byte {
 }
 
 // listKeys returns the keys of an item in all lists that have it.
-func listKeys(item *Item) [][]byte {
+func listKeys(item *Item) (keys [][]byte) {
+	text := cmp.Or(item.Upload, item.Text) // a message can have a file before it is read
+	if item.KeptBy != 0 {
+		keys = append(keys, listKey(Kept, item), textKey(rowKeptText, item.Room, text, item.ID))
+	}
 	if !item.IsOpen() {
-		return [][]byte{listKey(Closed, item)}
+		return append(keys, listKey(Closed, item))
 	}
-	keys := [][]byte{
-		listKey(Open, item),
-		listKey(Overdue, item),
-		neededKey(item.Room, cmp.Or(item.Upload, item.Text), item.ID), // a message can have a file before it is read
-	}
+	keys = append(keys, listKey(Open, item), listKey(Overdue, item), neededKey(item.Room, text, item.ID))
 	if item.Verdict == event.VerdictEscalated {
 		keys = append(keys, listKey(Escalated, item))
 	}

@@ -51,8 +51,8 @@ func alwaysListed() []adminapi.KeptTexts {
 	}
 	return []adminapi.KeptTexts{
 		{Kind: "texts that an open review needs, and messages and reactions in their rooms", Cause: "review",
-			Why: "if there are any, they go when the review ends. Users no longer see any message of the person. " +
-				"Every answer has this line"},
+			Why: "if there are any, they go when the review ends, or a violation is released. " +
+				"Users no longer see any message of the person. Every answer has this line"},
 		{Kind: strings.Join(uncounted, ", "), Cause: "uncounted",
 			Why: "if there are any, they stay while a legal hold or a minimum retention covers them"},
 		{Kind: "verdicts, and notes on other people's texts", Cause: "declared",

@@ -8,12 +8,18 @@ import (
 	"parley/projections/files"
 )
 
-// addFilesOfErased adds the files that an erased version may have had, because its links were erased with its text.
-// These are its sender's uploads to the room that still waited for a message when it was posted.
+// addFilesOfErased adds the files of an erased version, whose links were erased with its text. Before format 0.8 its
+// event does not name them. It then may have had its sender's uploads to the room that still waited for a message.
 func (t *tally) addFilesOfErased(ctx context.Context, v *version) error {
 	posted, err := t.event(v.Offset)
 	if err != nil || !posted.Erased || v.Replaces.Withdrawn {
 		return err
+	}
+	if content, ok := posted.Event.(*event.Posted); ok && posted.Concealed {
+		for _, id := range content.Files {
+			t.files[id] = true
+		}
+		return nil
 	}
 	waiting, first := map[event.FileID]bool{}, v.Offset
 	err = t.each(ctx, 1, v.Offset, func(e *event.Envelope) error {

@@ -54,6 +54,24 @@ func TestErasedMessageGetsTheUploadsThatWaitedForIt(t *testing.T) {
 	}
 }
 
+func TestErasedMessageNamesTheFileThatItLinkedAgain(t *testing.T) {
+	r := newSIPRoom(t, event.Format08, 0)
+	r.add("bob", &event.FileUploaded{File: sharedFile})
+	r.add("ann", &event.FileUploaded{File: "never posted"})
+	message := r.Add(event.Draft{
+		Meta:  event.Meta{By: userNamed("ann"), Room: lobby, Salted: true, Concealed: true},
+		Event: &event.Posted{MessageID: 1, Text: "look", Files: []event.FileID{sharedFile}},
+	})
+	d := deskOf(t, r.Log)
+	d.Log = erasingLog{r.Log, message}
+	got := &tally{room: &room{Desk: d, Room: chat.Room{ID: lobby}},
+		files: map[event.FileID]bool{}, possibleFiles: map[event.FileID]bool{}}
+	err := got.addFilesOfErased(t.Context(), &version{Message: history.Message{Offset: message}})
+	if err != nil || len(got.files) != 1 || !got.files[sharedFile] || len(got.possibleFiles) > 0 {
+		t.Errorf("%v and perhaps %v, %v", got.files, got.possibleFiles, err)
+	}
+}
+
 func TestExcerptOfAnErasedSearchIsStillListed(t *testing.T) {
 	r := newSIPRoom(t, event.Format07, 0)
 	r.add("ann", &event.FileUploaded{File: sharedFile})

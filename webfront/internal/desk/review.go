@@ -65,6 +65,7 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 		Status: statusOf(item), Verdict: item.Verdict, RoomID: item.Room, MessageID: item.MessageID,
 		Author: author.By, AuthorName: author.Name, At: item.WrittenAt.String(),
 		Due: item.Due.String(), Overdue: item.IsOverdue(r.Now), BulkAllowed: !item.NeedsOwnVerdict(),
+		Kept: item.KeptBy != 0,
 	}
 	if item.Room != "" {
 		r.names.Desk = r.Desk

@@ -219,6 +219,13 @@ func (r *Review) actionsOn(ctx context.Context, item *reviews.Item) ([]adminapi.
 		}
 		add(howRemoved(hidden), "", applicant, hidden.At)
 	}
+	if item.Release != 0 {
+		release, err := r.event(item.Release)
+		if err != nil {
+			return nil, err
+		}
+		add("released", "", release.By, release.At)
+	}
 	for _, hold := range r.releasedHolds(item) {
 		if removed == nil || hold.Since < removed.Offset {
 			add(howHeld(hold, item), hold.Name, hold.By, hold.At)
@@ -263,6 +270,7 @@ const (
 func (r *Review) offerActions(out *ItemInContext, item *reviews.Item) error {
 	version := out.versionAt(item.Text)
 	out.MayHold = !out.Erased && r.Roles.May(roles.HoldChange)
+	out.MayRelease = item.KeptBy != 0 && r.Roles.May(roles.HoldChange)
 	out.MayHide = !out.Erased && version != nil && !version.Hidden && r.Roles.May(roles.MessageHide)
 	out.author, out.written = item.Author, event.Period{Since: item.WrittenAt, Until: item.WrittenAt}
 	isItsVersion := func(v MessageVersion) bool { return v.Offset == item.Text }

@@ -98,7 +98,7 @@ func (r *Review) eachItem(
 
 // hasReportsFirst reports whether the filter selects only items that wait.
 func (f *ItemFilter) hasReportsFirst() bool {
-	return f.Status != reviews.Closed && f.Status != reviews.All
+	return f.Status != reviews.Closed && f.Status != reviews.Kept && f.Status != reviews.All
 }
 
 // admits checks all that needs no event of the audit log.

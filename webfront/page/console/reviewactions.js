@@ -1,4 +1,4 @@
-// Hiding and holding the text of a review item, and the list of what was done with it.
+// Hiding, holding and releasing the text of a review item, and the list of what was done with it.
 
 import { el } from "../client/base/dom.js";
 import { stamp } from "./deskparts.js";
@@ -24,10 +24,17 @@ export const offers = {
       "While it lasts, archive deliveries from that day on cannot be retired. " +
       "It names the author and the day, but no room or message. You can change or release it under Legal holds.",
   },
+  release: {
+    label: "Release",
+    result: "released",
+    effect:
+      "The violation no longer keeps this text. If the text has expired, or the erasure of its author was ordered, " +
+      "it is erased within minutes, unless a legal hold keeps it.",
+  },
 };
 
 /**
- * takeAction asks for a confirmation, and then hides or holds. It adds the action to the item without asking the
+ * takeAction asks for a confirmation, and then takes the action. It adds the action to the item without asking the
  * server: in the audit log, a read of a report right after the action would link the two.
  * @param {import("./reviewitem.js").Details} item @param {keyof typeof offers} kind
  * @returns {Promise<unknown>} undefined if the user has cancelled
@@ -44,11 +51,12 @@ export function takeAction(item, kind) {
     item[`may_${kind}`] = false;
     return true;
   };
+  const warning = kind !== "release" && item.action_warning;
   return formDialog(
     `${label}: item ${item.item}`,
-    { fields: [], submit: item.action_warning ? label + " anyway" : label, danger: kind === "hide", run },
+    { fields: [], submit: warning ? label + " anyway" : label, danger: kind !== "hold", run },
     el("p", {}, effect),
-    item.action_warning && banner("warn", item.action_warning),
+    warning && banner("warn", warning),
   );
 }
 

@@ -22,7 +22,8 @@ import { verdictBadge } from "./verdicts.js";
  * @typedef {Item & {written: string, texts: Text[], erased?: boolean, room_removed?: boolean, report?: Report,
  *   matches: {policy: string, term: string}[], verdicts: EarlierVerdict[], conversation: Said[], thread: Said[],
  *   file?: {id: string, name: string}, unread?: string,
- *   may_hide?: boolean, may_hold?: boolean, action_warning?: string}} Details an item with its context
+ *   may_hide?: boolean, may_hold?: boolean, may_release?: boolean,
+ *   action_warning?: string}} Details an item with its context
  *
  * @typedef {object} Display what a reviewer looks at
  * @property {HTMLElement} head

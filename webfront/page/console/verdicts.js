@@ -57,12 +57,11 @@ export async function recordVerdict(items, verdict) {
     lastAttempt = request(values);
     return lastAttempt;
   };
-  const needsHold = verdict === "violation" && first.may_hold && !first.actions?.some(({ hold }) => hold);
   await formDialog(
     `${corrected ? "Correct" : label + ":"} item ${first.item}`,
     { fields, submit: verdict === "escalated" ? label : "Record the verdict", run },
     corrected && el("p", {}, `“${name}” replaces “${corrected}”. The audit log keeps both verdicts.`),
-    needsHold && el("p", {}, "Retention may remove the text of a closed item. To keep it, choose Hold first."),
+    verdict === "violation" && el("p", {}, "A violation keeps its text until a compliance officer releases it."),
     isReport(first) &&
       banner(
         "",

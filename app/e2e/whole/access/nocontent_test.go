@@ -130,7 +130,8 @@ const adminRoutesWithoutContent = `
 	/rooms/{room}/crossings/end POST; /compliance-overview GET; /supervisions GET;
 	/supervisions/{supervision} GET PUT DELETE; /supervisions/{supervision}/proof GET; /review/queues GET;
 	/review/items GET; /review/close POST; /review/items/{item}/escalate POST; /review/items/{item}/hide POST;
-	/review/items/{item}/hold POST; /bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET;
+	/review/items/{item}/hold POST; /review/items/{item}/release POST;
+	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET;
 	/rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST; /invitations POST; /duplicate-accounts GET;
 	/invitations GET;
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST; /deletion GET;

@@ -111,11 +111,12 @@ func (r *textRoom) reportBob(note string) {
 	r.asAlice(`POST /reports {"room":%q,"message":%d,"reason":"other","note":"%s %s"}`, r.id, id, note, card)
 }
 
-// closeItems closes all items of the review queue with a note.
+// closeItems closes all items of the review queue with a note, so that they keep no text.
 func (r *textRoom) closeItems(note string) {
 	note += " " + card + " " + account
 	for _, item := range pooltest.Decode[[]adminapi.ReviewItem](r.t, r.officer.Do("GET /review/items")) {
 		r.officer.Must("GET /review/context?item=%s", item.Item)
 		r.officer.Must(`POST /review/close {"items":[%q],"verdict":"violation","note":%q}`, item.Item, note)
+		r.officer.Must("POST /review/items/%s/release", item.Item)
 	}
 }

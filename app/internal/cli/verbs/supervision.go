@@ -60,7 +60,8 @@ func reviews() []Verb {
 				{Name: "supervision", Value: "NAME", Query: true,
 					Help: "only the items of this supervision; 0 is the queue of the compliance officers"},
 				{Name: "status", Value: "STATUS", Query: true, Default: "open",
-					Values: []string{"open", "escalated", "overdue", "closed", "all"}, Help: "which items"},
+					Values: []string{"open", "escalated", "overdue", "closed", "kept", "all"},
+					Help:   "which items; kept are the violations that are not released"},
 				{Name: "verdict", Value: "VERDICT", Query: true,
 					Values: []string{"no-issue", "false-positive", "violation", "escalated"},
 					Help:   "only items with this latest verdict; it implies their status",
@@ -126,10 +127,14 @@ func reviews() []Verb {
 		{Words: "review hold", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
 			Short: "Keep the text of an item with a legal hold",
 			Long: "The hold keeps all that the author wrote or received on that day (UTC),\n" +
-				"so it names no room or message.\n" +
-				"Set it before you close the item: retention waits only for open items.",
+				"so it names no room or message.",
 			Method: http.MethodPost, Path: "/review/items/{}/hold", Right: roles.HoldChange, Slow: true,
 			Question: AfterWarnings + "Hold what the author of item %s wrote or received on that day?",
 			Done:     `the legal hold "{hold}" keeps the text`},
+		{Words: "review release", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
+			Short:  "Let retention and user erase take the text that a violation keeps",
+			Method: http.MethodPost, Path: "/review/items/{}/release", Right: roles.HoldChange,
+			Question: "Release the text of item %s? If it has expired, it is erased within minutes.",
+			Done:     "the item no longer keeps its text (event {offset})"},
 	}
 }

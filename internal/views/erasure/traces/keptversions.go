@@ -39,7 +39,7 @@ func (f *Finder) KeptVersions(ctx context.Context, s *chat.State, room event.Roo
 }
 
 // coveredByHold returns the versions that each hold covers, if it covers any.
-func coveredByHold(keeps []event.Keep, versions []trace) map[string]map[event.Offset]bool {
+func coveredByHold(keeps []event.Keep, versions []storedVersion) map[string]map[event.Offset]bool {
 	covered := map[string]map[event.Offset]bool{}
 	for i := range keeps {
 		for _, version := range versions {
@@ -54,16 +54,23 @@ func coveredByHold(keeps []event.Keep, versions []trace) map[string]map[event.Of
 	return covered
 }
 
+// storedVersion is a version of a message, with its id.
+type storedVersion struct {
+	trace
+	id uint64
+}
+
 // editedMessages returns the versions of the messages that have several, by the id of the first version. It goes by
 // ids, because an imported version need not know the offset of another.
-func (f *Finder) editedMessages(ctx context.Context, s *chat.State, id event.RoomID) (map[uint64][]trace, error) {
+func (f *Finder) editedMessages(ctx context.Context, s *chat.State, id event.RoomID,
+) (map[uint64][]storedVersion, error) {
 	room, exists := s.Room(id)
 	if !exists {
 		return nil, nil
 	}
-	edited := map[uint64][]trace{}
+	edited := map[uint64][]storedVersion{}
 	add := func(first uint64, m *history.Message) {
-		edited[first] = append(edited[first], trace{offset: m.Offset, by: m.By, at: m.At})
+		edited[first] = append(edited[first], storedVersion{trace{offset: m.Offset, by: m.By, at: m.At}, m.ID})
 	}
 	corrections := f.Postings.Find(1, s.Offset(), auditindex.All{auditindex.Rooms(id), auditindex.Corrections()})
 	err := corrections.Skim(ctx, f.Log, func(e *event.Envelope) error {

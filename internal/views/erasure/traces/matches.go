@@ -62,7 +62,15 @@ func (f *Finder) expired(ctx context.Context, s *chat.State, room event.RoomID, 
 		return true, nil
 	}
 	reviewed, err := f.ReviewedUpTo(ctx, room)
-	return t.offset <= reviewed, err
+	if err != nil || t.offset > reviewed || t.noMatch {
+		return t.offset <= reviewed, err
+	}
+	e, err := f.event(t.offset)
+	if err != nil {
+		return false, err
+	}
+	isViolation, err := f.isInReview(ctx, s, e)
+	return !isViolation, err
 }
 
 // MatchedText is a text that content policies have recorded. The record of a text without a match has an empty Text.

@@ -302,7 +302,7 @@ func (p *planner) eraseUnlessInReview(ctx context.Context, room event.RoomID, e 
 	return err
 }
 
-// isInReview reports whether an open review item is about the text in an event.
+// isInReview reports whether an open review item or a violation is about the text in an event.
 func (f *Finder) isInReview(ctx context.Context, s *chat.State, e *event.Envelope) (bool, error) {
 	if f.Reviews == nil {
 		return false, nil
@@ -354,7 +354,7 @@ func (p *planner) planNotes(ctx context.Context) error {
 	return p.f.eachNote(ctx, p.holds, mayGo, func(n *note, item *reviews.Item) error {
 		kept, err := p.holds.keepsNote(n, item)
 		switch {
-		case item.IsOpen():
+		case item.IsOpen() || item.KeptBy != 0:
 			p.pending.nextRun = true
 		case kept:
 			p.pending.daily = true

@@ -116,6 +116,10 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 	if waits, err := p.waitsForReview(ctx, id); waits || err != nil {
 		return nil, err
 	}
+	violations, err := p.f.Violations(ctx, p.s, id)
+	if err != nil {
+		return nil, err
+	}
 	var newest *chat.RemoveMessages
 	partOf := map[uint64]*chat.RemoveMessages{} // a new hold on one version must refuse the removal of the others too
 	before, counted := p.Erased[textkinds.Messages], map[event.FileID]bool{}
@@ -138,6 +142,10 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 			}
 		}
 		if !p.count(textkinds.Messages, v.first, v.keep) || !p.executes() {
+			return nil
+		}
+		if event.HasOffset(violations, m.Offset) {
+			p.pending.nextRun = true
 			return nil
 		}
 		first := cmp.Or(m.VersionOf, originalOf(m))

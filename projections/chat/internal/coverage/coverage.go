@@ -340,6 +340,9 @@ func narrowedFeed(was, now *event.FeedInfo) (ways []string) {
 	if len(now.Kinds) > 0 && (len(was.Kinds) == 0 || Lacks(now.Kinds, was.Kinds)) {
 		ways = append(ways, "fewer kinds of events")
 	}
+	if valueOf(was, "files") == "true" && valueOf(now, "files") != "true" {
+		ways = append(ways, "no shared files")
+	}
 	return ways
 }
 

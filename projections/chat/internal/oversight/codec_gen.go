@@ -42,3 +42,8 @@ func (m *Supervision) code(c *wire.Coder) {
 	c.Bool(5, &m.Removed)
 	c.Sub(6, m.Period.Code)
 }
+
+func (m *unreadUpload) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.offset)
+	wire.Strs(c, 2, &m.policies)
+}

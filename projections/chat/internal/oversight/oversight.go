@@ -75,10 +75,11 @@ type Tables struct {
 	policies     table.Keyed[string, ContentPolicy]
 	supervisions table.Keyed[string, Supervision]
 	verdicts     table.Keyed[string, RecentVerdict]
+	unread       table.Keyed[string, unreadUpload]
 }
 
 // New returns empty tables. The arguments are their row prefixes.
-func New(policyRows, supervisionRows, verdictRows byte) Tables {
+func New(policyRows, supervisionRows, verdictRows, uploadRows byte) Tables {
 	return Tables{
 		policies: table.NewKeyed(policyRows, 0,
 			func(p *ContentPolicy) string { return event.FoldName(p.Name) }, (*ContentPolicy).code),
@@ -86,19 +87,21 @@ func New(policyRows, supervisionRows, verdictRows byte) Tables {
 			func(s *Supervision) string { return keyOf(s.ID) }, (*Supervision).code),
 		verdicts: table.NewKeyed(verdictRows, 0,
 			func(v *RecentVerdict) string { return slotOf(v.Item) }, (*RecentVerdict).code),
+		unread: table.NewKeyed(uploadRows, 0,
+			func(u *unreadUpload) string { return uploadKey(u.offset) }, (*unreadUpload).code),
 	}
 }
 
 func keyOf(id event.SupervisionID) string { return fmt.Sprintf("%08x", uint64(id)) }
 
 // Rows returns the tables in the order of the arguments of New.
-func (t *Tables) Rows() (policies, supervisions, verdicts table.Rows) {
-	return t.policies, t.supervisions, t.verdicts
+func (t *Tables) Rows() (policies, supervisions, verdicts, uploads table.Rows) {
+	return t.policies, t.supervisions, t.verdicts, t.unread
 }
 
 // Copy returns an independent copy. Only the owner of t may call it.
 func (t *Tables) Copy() Tables {
-	return Tables{table.Copy(t.policies), table.Copy(t.supervisions), table.Copy(t.verdicts)}
+	return Tables{table.Copy(t.policies), table.Copy(t.supervisions), table.Copy(t.verdicts), table.Copy(t.unread)}
 }
 
 // PolicyCount returns the number of content policies.

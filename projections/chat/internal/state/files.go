@@ -2,6 +2,7 @@ package state
 
 import (
 	"parley/log/event"
+	"parley/projections/chat/internal/oversight"
 )
 
 // BytesIn returns how much the files of some rooms have together.
@@ -28,10 +29,14 @@ func (s *State) fileBytes(room event.RoomID, change func(uint64) uint64, save Sa
 }
 
 func (s *State) fileUploaded(e *event.Envelope, v *event.FileUploaded, save Saver) error {
-	if s.RoomTable.Get(e.Room) == nil {
+	room := s.RoomTable.Get(e.Room)
+	if room == nil {
 		return contradiction("there is no room %s", e.Room)
 	}
 	s.fileBytes(e.Room, func(b uint64) uint64 { return b + v.Size }, save)
+	if isImported := v.Endpoint == ""; !isImported && s.ReadsFiles() && s.Uses(event.Format08) {
+		s.Oversight.NoteUpload(save, s.Dir, oversight.Upload{By: e.By, Category: room.Info.Category, Offset: e.Offset})
+	}
 	return nil
 }
 
@@ -44,6 +49,9 @@ func (s *State) reviseFiles(e *event.Envelope) {
 
 func (s *State) filesRemoved(e *event.Envelope, v *event.FilesRemoved, save Saver) {
 	s.reviseFiles(e)
+	for _, file := range v.Files {
+		s.Oversight.ForgetUpload(save, file.Offset)
+	}
 	s.fileBytes(e.Room, func(b uint64) uint64 {
 		for _, f := range v.Files {
 			b -= min(b, f.Size)

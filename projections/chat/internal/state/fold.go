@@ -228,6 +228,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.FileRead:
 		s.Head.LastFileRead = e.Offset
+		s.Oversight.ForgetUpload(save, v.Upload)
 		s.reviseFiles(e)
 		return nil
 	case *event.ApprovalsSet, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:

@@ -195,7 +195,7 @@ func NewState() *State {
 		Box:  invites.NewBox(rowInvitation, rowInbox),
 
 		HoldTable: holds.New(holdRows),
-		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict),
+		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict, rowUnreadUpload),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
 
 		monitoringNotice: table.NewKeyed(rowMonitoringNotice, 0, (*MonitoringNotice).key, (*MonitoringNotice).code),

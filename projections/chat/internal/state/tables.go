@@ -114,8 +114,9 @@ const (
 	rowContentPolicy byte = 90
 	rowSupervision   byte = 91
 	rowRecentVerdict byte = 92
+	rowUnreadUpload  byte = 93
 
-	rowLast = rowRecentVerdict
+	rowLast = rowUnreadUpload
 )
 
 var (
@@ -153,7 +154,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowProfile], all[rowProfileClearing] = s.Profiles.Rows()
 	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule
 	all[rowDeviceRule] = s.deviceRule
-	all[rowContentPolicy], all[rowSupervision], all[rowRecentVerdict] = s.Oversight.Rows()
+	all[rowContentPolicy], all[rowSupervision], all[rowRecentVerdict], all[rowUnreadUpload] = s.Oversight.Rows()
 	all[RowOwner] = s.PeopleTable.Rows()
 	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable
 	all[rowPoolWide], all[rowAccountNotes] = s.ApprovalNotes.Rows()

@@ -41,6 +41,9 @@ func (a *API) reviewRoutes() []core.Route {
 			In: adminapi.EscalateItem{}, Out: adminapi.ItemsReviewed{},
 			Summary: "Leave the verdict on a review item to another person",
 			Params:  []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.escalateItem)},
+		{Method: "POST", Path: "/review/items/{item}/release", Right: roles.HoldChange, Out: adminapi.ItemsReviewed{},
+			Summary: "Let retention and the erasure of a person take the text that a violation keeps",
+			Params:  []core.Param{core.WhatIf}, Handle: a.releaseItem},
 	}
 }
 
@@ -101,6 +104,30 @@ func (a *API) closeItems(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 func (a *API) escalateItem(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.EscalateItem) error {
 	cmd := &chatcmd.ReviewItems{Verdict: event.VerdictEscalated, Note: c.Note}
 	return a.submitVerdict(w, r, o, []string{r.PathValue("item")}, cmd)
+}
+
+func (a *API) releaseItem(w http.ResponseWriter, r *http.Request) error {
+	id, err := reviews.ParseID(r.PathValue("item"))
+	if err != nil {
+		return err
+	}
+	review, err := a.ReviewFor(r)
+	if err != nil {
+		return err
+	}
+	item, err := review.Item(id)
+	if err != nil {
+		return err
+	}
+	origin, err := a.Origin(r, nil)
+	if err != nil {
+		return err
+	}
+	command := &chatcmd.ReleaseViolation{Facts: item.ItemFacts, Verdict: item.KeptBy, AsOf: review.State.Offset()}
+	return a.Submit(w, r, origin, command, func(out chat.Outcome) error {
+		return answer.JSON(w, http.StatusOK,
+			adminapi.ItemsReviewed{Items: []string{id.String()}, Count: 1, Verdict: item.Verdict, Offset: out.Offset})
+	})
 }
 
 // submitVerdict completes a command with what the queue knows of some items, and submits it.

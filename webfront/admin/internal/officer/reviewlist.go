@@ -21,12 +21,12 @@ import (
 
 var itemStatuses = map[string]reviews.Status{
 	"open": reviews.Open, "escalated": reviews.Escalated, "overdue": reviews.Overdue, "closed": reviews.Closed,
-	"all": reviews.All,
+	"kept": reviews.Kept, "all": reviews.All,
 }
 
 var itemListParams = []core.Param{
 	{Name: "supervision", Doc: "its name or number; 0: the queue of the compliance officers"},
-	{Name: "status", Values: []string{"open", "escalated", "overdue", "closed", "all"},
+	{Name: "status", Values: []string{"open", "escalated", "overdue", "closed", "kept", "all"},
 		Doc: "default: open, or the status that the verdict implies"},
 	{Name: "verdict", Values: []string{"no-issue", "false-positive", "violation", "escalated"}, Doc: "the latest one"},
 	{Name: "author", Many: true, Exists: objects.IsAuthor, Doc: "written by these people, under any address"},
@@ -136,7 +136,8 @@ func statusFor(name string, verdict event.Verdict) (reviews.Status, error) {
 		return reviews.Closed, nil
 	case name == "":
 		return reviews.Open, nil
-	case verdict != "" && status != reviews.All && verdict.Closes() != (status == reviews.Closed):
+	case verdict != "" && status != reviews.All && status != reviews.Kept &&
+		verdict.Closes() != (status == reviews.Closed):
 		return 0, chat.Refuse(chat.CodeInvalid, "no %s item has the verdict %s; choose the status all", name, verdict).
 			InField("status")
 	}

@@ -12,17 +12,10 @@ import (
 	"parley/projections/chat/internal/oversight"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
-	"parley/projections/chat/internal/state"
 )
 
 // maxRecordedTerms is how many terms of one policy the record of a match lists.
 const maxRecordedTerms = 20
-
-// Covers reports whether a policy applies to what an author writes in a category. Its users must be sorted.
-func Covers(s *state.State, info *event.ContentPolicyInfo, author event.Principal, in event.CategoryID) bool {
-	return (len(info.Categories) == 0 || slices.Contains(info.Categories, in)) &&
-		(len(info.Users) == 0 || oversight.ListsAny(info.Users, s.Dir.Containing(author)))
-}
 
 // Enforce checks the texts of a decision against the content policies. It puts a record into each post that
 // matches and after each other text, or refuses the decision. A blocked text has its record as the attempt.
@@ -143,7 +136,7 @@ func (d Decider) checksOf(e *event.Draft) ([]check, error) {
 	var checks []check
 	category := d.categoryOf(e)
 	for policy := range d.State.Oversight.Policies() {
-		if !Covers(d.State, &policy.Info, e.By, category) {
+		if !oversight.Covers(d.State.Dir, &policy.Info, e.By, category) {
 			continue
 		}
 		compiled := d.Env.Lexicons.ByRevision[policy.Revision]

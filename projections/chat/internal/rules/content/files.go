@@ -20,18 +20,13 @@ import (
 // FilePolicies are the content policies that read one file.
 type FilePolicies []oversight.ContentPolicy
 
-// PoliciesOfFile returns the policies that read what a user uploads to a room.
-func PoliciesOfFile(s *state.State, uploader event.Principal, room event.RoomID) (policies FilePolicies) {
-	var category event.CategoryID
+// PoliciesOfFile returns the policies that read what a user uploads to a room. upload is 0 before the upload.
+func PoliciesOfFile(s *state.State, uploader event.Principal, room event.RoomID, upload event.Offset) FilePolicies {
+	file := oversight.Upload{By: uploader, Offset: upload}
 	if r := s.RoomTable.Get(room); r != nil {
-		category = r.Info.Category
+		file.Category = r.Info.Category
 	}
-	for policy := range s.Oversight.Policies() {
-		if policy.Info.Files && Covers(s, &policy.Info, uploader, category) {
-			policies = append(policies, policy)
-		}
-	}
-	return policies
+	return s.Oversight.PoliciesOfUpload(s.Dir, file)
 }
 
 // CouldBlock reports whether the upload of the file must wait for its text.

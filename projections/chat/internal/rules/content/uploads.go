@@ -18,7 +18,7 @@ func (d Decider) UploadFile(c *rooms.UploadFile) (rules.Decision, error) {
 	if err != nil {
 		return out, err
 	}
-	screening, policies := &c.Screening, PoliciesOfFile(d.State, d.By, c.Room)
+	screening, policies := &c.Screening, PoliciesOfFile(d.State, d.By, c.Room, 0)
 	outcome := event.FileWaiting // while reading is off
 	if d.State.ReadsFiles() {
 		if screening.Outcome == "" && (policies.CouldBlock() || screening.Unstored) {
@@ -70,7 +70,7 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 		return out, err
 	}
 	uploader, _ := d.State.Author(c.Uploader, c.UploadedAt)
-	found, err := PoliciesOfFile(d.State, uploader, c.Room).judge(c.Outcome, c.IsMedia, &c.Matches)
+	found, err := PoliciesOfFile(d.State, uploader, c.Room, c.Upload).judge(c.Outcome, c.IsMedia, &c.Matches)
 	if err != nil {
 		return rules.Decision{}, err
 	}

@@ -158,30 +158,9 @@ func (d Decider) GrantPolicy(c *GrantPolicy) (rules.Decision, error) {
 	if len(users)+len(groupsAndUnits) == 0 {
 		return rules.Decision{}, nil
 	}
-	granted := &event.PolicyGranted{
+	return d.withKicks(&event.PolicyGranted{
 		Scope: c.Scope, Users: state.Sorted(users), GroupsAndUnits: state.Sorted(groupsAndUnits),
-	}
-	if err := d.keepsBans(granted); err != nil {
-		return rules.Decision{}, err
-	}
-	return d.withKicks(granted)
-}
-
-// keepsBans refuses an administrator's grant that allows chat in the place of a grant that forbids it. A user, group or
-// unit has only one grant, so the ban would end unasked.
-func (d Decider) keepsBans(granted *event.PolicyGranted) error {
-	if next, exists := d.State.Book.Policy(granted.Scope); d.IsPool() || !exists || !next.Info.Enabled {
-		return nil
-	}
-	for _, grantee := range granted.Grantees() {
-		if old, exists := d.State.Book.Policy(d.State.Book.Granted(grantee)); exists && !old.Info.Enabled {
-			const text = "cannot grant policy %s: it would replace policy %s, which forbids chat to %s. To lift that " +
-				"ban, revoke its grant first, with `parley policy grant` and `--policy \"\"`"
-			return refusal.Refuse(refusal.CodeConflict, text, granted.Scope, old.Scope, d.State.Called(grantee)).
-				About(grantee)
-		}
-	}
-	return nil
+	})
 }
 
 func (d Decider) SetConfiguration(c *SetConfiguration) (rules.Decision, error) {

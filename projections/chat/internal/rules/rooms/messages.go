@@ -148,7 +148,20 @@ func (d Decider) postAs(c *Post, replaces event.Replaced) (rules.Decision, error
 		posted.FileToReview = slices.ContainsFunc(posted.Supervisions, d.State.Oversight.QueuesFiles) &&
 			(sharesFile(c) || linksToDownload(c))
 	}
+	if d.State.Uses(event.Format08) {
+		posted.Files = UploadsIn(c.Links)
+	}
 	return d.One(c.Room, posted, rules.Result{Room: c.Room, MessageID: id})
+}
+
+// UploadsIn returns the uploaded file of each link that has one.
+func UploadsIn(links []event.Link) (files []event.FileID) {
+	for _, link := range links {
+		if id, ok := ParseFileURI(link.URI); ok && link.Kind == event.LinkFile {
+			files = append(files, id)
+		}
+	}
+	return files
 }
 
 // unarchived reports whether nothing may be said in a room, because its archive is behind.

@@ -31,6 +31,9 @@ func (d Decider) ReportMessage(c *chatcmd.ReportMessage) (rules.Decision, error)
 		return refuse(refusal.CodeNotFound, "cannot report message %d: the room has no such message", report.MessageID)
 	case !slices.Contains(reasons, report.Reason):
 		return refuse(refusal.CodeInvalid, "the reason of a report must be one of %q", reasons)
+	case c.Seen != 0 && c.Seen < d.State.Tally(report.Room).Revised:
+		const text = "cannot report the message: messages of the room were changed at the same time; try again"
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, text).Because(chatcmd.CauseOutdatedMessage, "")
 	}
 	if err := checkNote(report.Note); err != nil {
 		return rules.Decision{}, err

@@ -42,6 +42,20 @@ func (d Decider) Review(c *chatcmd.ReviewItems) (rules.Decision, error) {
 	return decision, nil
 }
 
+// ReleaseViolation decides the release of the text that a violation keeps.
+func (d Decider) ReleaseViolation(c *chatcmd.ReleaseViolation) (rules.Decision, error) {
+	switch {
+	case !MayReview(d.State, d.By, d.presentRoles(), &c.Facts):
+		return rules.Decision{}, RefuseItem(c.Facts.ID)
+	case d.State.Oversight.RecentVerdict(c.Facts.ID).Offset > c.AsOf:
+		return refuse(refusal.CodeUnavailable, "a verdict was recorded just now; try again")
+	case c.Verdict == 0:
+		return refuse(refusal.CodeConflict,
+			"item %s keeps no text: it was never closed as a violation, or is released already", c.Facts.ID)
+	}
+	return d.One("", &event.ViolationReleased{Verdict: c.Verdict}, rules.Result{})
+}
+
 func checkVerdict(c *chatcmd.ReviewItems) error {
 	escalates := c.Verdict == event.VerdictEscalated
 	switch {
