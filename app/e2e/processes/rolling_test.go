@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -130,7 +131,7 @@ func TestRollingUpgrade(t *testing.T) {
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
 		p.findFeatures(old, "upgraded", node)
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
-		since = strings.ReplaceAll(since, rebuildsMessageIndex(node), "")
+		since = announcedRebuilds.ReplaceAllString(since, "")
 		for _, trouble := range []string{"damaged", "rebuil", "newer version", "foreign", "quarantine"} {
 			if strings.Contains(since, trouble) {
 				t.Errorf("back on the previous release, %s logs %q:\n%s", node, trouble, since)
@@ -235,6 +236,7 @@ func (p *drillPool) queryOldLeader(oldNode, newNode string) {
 		p.succeeds("parley", "pool", "transfer", oldNode)
 	}
 	p.succeeds("parley", "category", "new", "Brief", "--server", newNode)
+	contains(p.t, p.fails("parley", "retention", "set", "Brief", "--maximum", "30", "--server", newNode), "--force")
 	remove := func(key string) []string {
 		return []string{"category", "rm", "Brief", "--request-id", key, "--server", newNode}
 	}
@@ -261,7 +263,7 @@ func (p *drillPool) serverLogs() map[string]string {
 	return logs
 }
 
-// rebuildsMessageIndex returns what a node logs because the two releases index other words of a message.
-func rebuildsMessageIndex(node string) string {
-	return fmt.Sprintf(`is rebuilt","node":%q,"index":"messages"`, node)
-}
+// announcedRebuilds matches what a node logs of the indexes and projections whose rows differ between the two releases.
+// The changelog names them.
+var announcedRebuilds = regexp.MustCompile(
+	`(?m)^.*rebuil.*"(index":"messages|projection":"(history|files|reviews))".*$`)
