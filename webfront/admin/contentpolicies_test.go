@@ -209,10 +209,9 @@ func TestBlockedTextsFollowRetention(t *testing.T) {
 func TestRecordsWithAndWithoutMatchAreErasedAlike(t *testing.T) {
 	for name, erase := range map[string]func(*place){
 		"removal": func(p *place) {
-			warning := p.takes(0, rm, `{"user_uri":["alice"],"remove":true}`)
-			if !strings.Contains(warning, "that this removal includes: 1") {
-				p.t.Errorf("the warning is %q", warning)
-			}
+			const body = `{"user_uri":["alice"],"remove":true}`
+			p.expectWarning("removal includes", ": 1", "POST", "/rooms/Desk"+rm+"?what_if=true", body)
+			p.takes(0, rm, body)
 		},
 		"retention": func(p *place) {
 			category := "/categories/" + string(must(p.pool.State().Room(p.id)).Info.Category)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"parley/internal/admin/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // expectWarning sends a change, and checks that it has one warning with a text, or none if the text is empty.
@@ -22,13 +24,15 @@ func (f *fixture) expectWarning(about, text, method, path, body string) {
 	}
 }
 
-func TestSyslogFeedWithoutAFramingGetsAdvice(t *testing.T) {
+func TestSyslogFeedNeedsAFramingUnlessItIsStoredWithout(t *testing.T) {
 	f := newFixture(t)
-	set := func(text, feed, body string) { f.expectWarning("framing", text, "PUT", "/feeds/"+feed, body) }
-	set("framing=newline", "siem?what_if=true", `{"adapter":"syslog","options":{"address":"siem:514"}}`)
-	set("framing=newline", "siem", `{"adapter":"syslog","options":{"address":"siem:514"}}`)
-	set("", "siem", `{"options":{"framing":"octet-counting"}}`)
-	set("", "archive", `{"adapter":"jsonl"}`)
+	f.refused(400, chat.CodeInvalid, "PUT", "/feeds/siem", `{"adapter":"syslog","options":{"address":"siem:514"}}`)
+	want[any](f, 200, "PUT", "/feeds/siem", `{"adapter":"syslog","options":{"address":"siem:514","framing":"newline"}}`)
+	f.refused(400, chat.CodeInvalid, "PUT", "/feeds/siem", `{"options":{"framing":""}}`)
+
+	old := &chat.SetFeed{Feed: "old", Info: event.FeedInfo{Adapter: "syslog"}}
+	f.pool.Must(t, chat.Origin{By: "admin:other", Trusted: true}, old)
+	want[any](f, 200, "PUT", "/feeds/old", `{"options":{"address":"siem:601"}}`)
 }
 
 func TestLockShorterThanTheRetentionIsReported(t *testing.T) {

@@ -68,6 +68,13 @@ func TestHoldWithRoomsNeedsCustodians(t *testing.T) {
 	if !strings.Contains(warning, "check the spelling") {
 		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)
 	}
+	if w := f.doUnforced("PUT", "/holds/h", `{"user_uri":["typo"]}`); w.Code != 409 {
+		t.Errorf("an unconfirmed hold on a misspelt name: %d %s", w.Code, w.Body)
+	}
+	want[any](f, 200, "PUT", "/holds/h?force=true", `{"user_uri":["typo"]}`)
+	if w := f.doUnforced("PUT", "/holds/h", `{"user_uri":["typo","alice"]}`); w.Code != 200 {
+		t.Errorf("a name that was confirmed before: %d %s", w.Code, w.Body)
+	}
 }
 
 // A custodian reads a room after its removal has checked the messages, and another request resolves the hold.

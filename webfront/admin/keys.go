@@ -165,7 +165,7 @@ func revocationWarnings(s *chat.State) (warnings []string) {
 		warnings = append(warnings, "replace the "+group.Kind+" ("+strconv.Itoa(group.Count)+"), "+
 			"which the revoked key can decrypt: "+group.Remedy)
 	}
-	return append(warnings, "subscriptions to Web Push end; each browser subscribes again at its next visit")
+	return warnings
 }
 
 func (a *API) unsafeSecrets(w http.ResponseWriter, r *http.Request) error {

@@ -14,8 +14,9 @@ import (
 )
 
 // matchedTexts returns the requests that erase the texts of content policies, such as blocked messages, that a removal
-// would select if they were messages.
-func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel core.Selection) ([]chat.Request, error) {
+// would select if they were messages. A preview counts them, because its number of messages lacks them.
+func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel core.Selection, isPreview bool,
+) ([]chat.Request, error) {
 	_, wholeRoom := x.whole.(*chat.RemoveRoom) // they become leftovers
 	if x.hide || x.quotes == nil || len(sel.IDs) > 0 || wholeRoom {
 		return nil, nil
@@ -39,7 +40,7 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, fmt.Sprint("matches ", c.Events)), Command: c})
 	}
 	const texts = "blocked messages and other texts of content policies"
-	if erased > 0 {
+	if erased > 0 && isPreview {
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("%s that this removal includes: %d", texts, erased))
 	}
 	if kept > 0 {

@@ -78,9 +78,9 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	core.WarnOfStrangers(w, l.state, people.People)
 	if l.search {
 		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
-		err = core.ReadOperators(w, &l.anybody.Query)
+		err = core.ReadOperators(&l.anybody.Query)
 	} else {
-		err = core.CheckPlainWords(w, q.Filter, q.MatchClause != "", filterHasNoOperators)
+		err = core.CheckPlainWords(q.Filter, event.Match(objects.Lower(q.MatchClause)), filterHasNoOperators)
 	}
 	if err != nil {
 		return err

@@ -72,7 +72,8 @@ func eventQuery(m *adminapi.MessageQuery, w http.ResponseWriter, s *chat.State) 
 		return q, err
 	}
 	if q.To != 0 && q.From > q.To {
-		w.Header().Add(adminapi.WarningHeader, "the start date is after the end date, so no message matches")
+		return q, chat.Refuse(chat.CodeInvalid, "the start date is after the end date; correct one of them").
+			InField("start_date")
 	}
 	if q.Authors, err = objects.Authors(s, m.UserURI); err != nil {
 		return q, err
@@ -193,7 +194,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
-	if err := core.CheckPlainWords(w, c.Filter, c.MatchClause != "", filterHasNoOperators); err != nil {
+	if err := core.CheckPlainWords(c.Filter, event.Match(objects.Lower(c.MatchClause)), filterHasNoOperators); err != nil {
 		return err
 	}
 	if c.EndDate != "" && sel.Query.To == 0 { // what a time that is not set becomes in many programs

@@ -54,20 +54,20 @@ func TestSearchWithOperators(t *testing.T) {
 		for bad, cause := range map[string]string{"(merger OR takeover": "not closed", "(merger": "not closed",
 			"a OR b NEAR c": "NEAR is not", "merger OR NOT lunch": "only narrows", "merger W/5 lunch": "W/5 is not",
 			"merger -lunch": "-lunch is a notation", "heron\nmerger~2": "merger~2 is a notation",
-			"heron, an osprey": "may separate terms"} {
+			"heron, an osprey": "may separate terms", "Falcon, Heron\nosprey": "one name or two terms",
+			`"insid* trad*"`: "no wildcards"} {
 			got := f.refused(400, chat.CodeInvalid, "GET", route+filter(bad), "")
 			if !strings.Contains(got.Detail, cause) {
 				t.Errorf("%q is refused with %q, want %q", bad, got.Detail, cause)
 			}
 		}
 		f.refused(400, chat.CodeInvalid, "GET", route+filter("a OR b")+"&match_clause=boolean", "")
-		for query, warning := range map[string]string{
-			filter("merger takeover"):                          "",
-			filter("do NOT share"):                             `with "do" and without "share"`,
-			filter("merger OR takeover") + "&match_clause=all": "OR is taken as text",
-		} {
-			if got := f.warningsOf(route + query); !strings.Contains(got, warning) || warning == "" && got != "" {
-				t.Errorf("%s%s warns %q, want %q", route, query, got, warning)
+		f.refused(400, chat.CodeInvalid, "GET", route+filter("merger NOT lunch")+"&match_clause=or", "")
+		f.refused(400, chat.CodeInvalid, "GET", route+filter("merger\nlunch")+"&case_sensitive=true", "")
+		for _, query := range []string{filter("do NOT share"), filter("Acme, Inc.\nosprey"), filter("/h.ron/"),
+			filter("merger OR takeover") + "&match_clause=all"} {
+			if w := f.do("GET", route+query, ""); w.Code != 200 || w.Header().Get(adminapi.WarningHeader) != "" {
+				t.Errorf("%s%s: status %d with %q", route, query, w.Code, w.Header().Get(adminapi.WarningHeader))
 			}
 		}
 	}
@@ -152,10 +152,8 @@ func TestFilterHasNoOperators(t *testing.T) {
 	p.say("alice", "merger or takeover")
 	p.refused(400, chat.CodeInvalid, "GET", "/rooms/Desk/messages"+filter("merger OR takeover"), "")
 	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"merger OR takeover","remove":true}`)
-	got := p.takes(1, rm, `{"filter":"merger OR takeover","match_clause":"all","remove":true}`)
-	if !strings.Contains(got, "OR is taken") {
-		t.Errorf("the removal warns %q", got)
-	}
+	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"a OR b","match_clause":"or","remove":true}`)
+	p.takes(1, rm, `{"filter":"merger OR takeover","match_clause":"all","remove":true}`)
 	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"a OR merger","match_clause":"boolean"}`)
 	p.has("the merger")
 }
@@ -215,14 +213,4 @@ func TestSearchSeesThroughInvisibleCharacters(t *testing.T) {
 	f.town()
 	f.place("Desk", true).say("alice", "the mer\u200bger")
 	f.finds(filter("merger"), "the mer\u200bger")
-}
-
-func TestListWarnsOfALineThatCountsAsOneName(t *testing.T) {
-	f, _ := indexed(t)
-	for list, warns := range map[string]bool{"Falcon, Heron\nosprey": true, "Acme, Inc.\nosprey": false} {
-		got := f.warnings("GET", "/messages/page?filter="+url.QueryEscape(list), "")
-		if strings.Contains(got, "counts as one name") != warns {
-			t.Errorf("%q: %q", list, got)
-		}
-	}
 }

@@ -33,11 +33,11 @@ func TestPolicyOptionsSurviveOtherAndBadChanges(t *testing.T) {
 
 func TestDoubtfulTermsAreNamed(t *testing.T) {
 	p := newPlace(t, true)
-	w := p.do("PUT", promises, `{"action":"flag","operators":false,"terms":["fine","","prämie OR b","\\d{3}",
+	w := p.do("PUT", promises, `{"action":"flag","operators":false,"terms":["fine","","prämie, bonus","\\d{3}",
 		"a|1","a|2","a|3","a|4","a|5","a|6","a|7","a|8"]}`)
 	got := strings.Join(w.Header().Values(adminapi.WarningHeader), "\n")
 	for _, part := range []string{
-		`line 3, "pr\u00e4mie OR b", looks like a query`, `line 4, "\d{3}", looks like a pattern`, "line 11, 12",
+		`line 3, "pr\u00e4mie, bonus", looks like several`, `line 4, "\d{3}", looks like a pattern`, "line 11, 12",
 	} {
 		if w.Code != 200 || !strings.Contains(got, part) {
 			t.Errorf("status %d; the warnings lack %q:\n%s", w.Code, part, got)
@@ -45,6 +45,9 @@ func TestDoubtfulTermsAreNamed(t *testing.T) {
 	}
 	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"operators":true}`)
 	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"terms":["fine","bribe W/5 paid"]}`)
+	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"terms":["fine","bribe AND paid"]}`)
+	p.refused(400, chat.CodeInvalid, "PUT", promises, termsFile("DO NOT TELL\n"))
+	p.setContentPolicy(termsFile("\"DO NOT TELL\"\n"))
 	p.expectWarning("also matches", "!she'll", "PUT", promises, `{"terms":["shell","ill","!I'll"]}`)
 }
 
@@ -80,9 +83,12 @@ func TestCheckingFewerFilesNeedsApproval(t *testing.T) {
 func TestWarningsThatFilesAreNotRead(t *testing.T) {
 	p := newPlace(t, true)
 	p.setContentPolicy(blockSecrets)
+	p.setContentPolicy(`{"files":true}`)
+	if w := p.doUnforced("DELETE", "/file-reading", ""); w.Code != 409 || !p.pool.State().ReadsFiles() {
+		t.Errorf("the policy has lost its files unconfirmed: %d %s", w.Code, w.Body)
+	}
+	want[any](p.fixture, 200, "DELETE", "/file-reading?force=true", "")
 	for _, step := range []struct{ method, path, body, warning string }{
-		{"PUT", promises, `{"files":true}`, ""},
-		{"DELETE", "/file-reading", "", "lowers compliance coverage"},
 		{"PUT", promises, `{"notice":"No"}`, "reading of files is off"},
 		{"POST", "/file-reading", "", ""},
 	} {

@@ -217,7 +217,7 @@ func TestRemovedGroupMeansItsMembersDuringThePeriod(t *testing.T) {
 	}
 }
 
-func TestEarlierGroupWithTheSameNameIsNamed(t *testing.T) {
+func TestNameThatAnEarlierGroupHadIsRefused(t *testing.T) {
 	f, _ := indexed(t)
 	hall, _ := f.changingDesk()
 	earlier := "group:" + string(f.pool.State().Directory().GroupByName("Desk").ID)
@@ -225,18 +225,22 @@ func TestEarlierGroupWithTheSameNameIsNamed(t *testing.T) {
 	f.pool.Advance(time.Hour)
 	want[any](f, 201, "POST", "/groups", `{"name":"Desk","members":{"add":["carol"]}}`)
 	const search, hold = "/messages/page?user_uri=group:Desk", `{"with_rooms":false,"user_uri":["group:Desk"%s]}`
+	present := "group:" + string(f.pool.State().Directory().GroupByName("Desk").ID)
 	for _, step := range []struct {
 		method, path, body string
-		warns              bool
+		status             int
 	}{
-		{"GET", search, "", true},
-		{"GET", search + "&user_uri=" + earlier, "", false},
-		{"GET", fmt.Sprint(search, "&start_date=", f.pool.Now()), "", false},
-		{"PUT", "/holds/H", fmt.Sprintf(hold, ""), true},
-		{"PUT", "/holds/H", fmt.Sprintf(hold, `,"`+earlier+`"`), false},
+		{"GET", search, "", 400},
+		{"GET", search + "&user_uri=" + earlier, "", 200},
+		{"GET", fmt.Sprint(search, "&start_date=", f.pool.Now()), "", 200},
+		{"GET", "/messages/page?user_uri=" + present, "", 200},
+		{"PUT", "/holds/H", fmt.Sprintf(hold, ""), 400},
+		{"PUT", "/holds/H", fmt.Sprintf(hold, `,"`+earlier+`"`), 200},
 	} {
-		if got := f.warnings(step.method, step.path, step.body); strings.Contains(got, earlier) != step.warns {
-			t.Errorf("%+v: %q", step, got)
+		w := f.do(step.method, step.path, step.body)
+		namesBoth := strings.Contains(w.Body.String(), earlier) && strings.Contains(w.Body.String(), present)
+		if w.Code != step.status || w.Code == 400 && !namesBoth {
+			t.Errorf("%+v: %d %s", step, w.Code, w.Body)
 		}
 	}
 	f.expectHeld(true, hall, "dave")

@@ -292,7 +292,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if held != nil && x.whole == nil {
 		return held
 	}
-	matched, err := x.matchedTexts(ctx, w, sel)
+	matched, err := x.matchedTexts(ctx, w, sel, core.AsksWhatIf(r))
 	if err != nil {
 		return err
 	}
@@ -333,7 +333,6 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	x.warn(w)
 	warnOfProtectedSearches(w, "a legal hold", keptByHold)
 	warnOfProtectedSearches(w, "a minimum retention", keptByRetention)
-	warnOfErasedWords(w, words)
 	warnOfDoubtfulSearches(w, doubtful)
 	if x.approval != nil {
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
@@ -436,14 +435,6 @@ func warnOfFurtherMessages(w http.ResponseWriter, ids []uint64) {
 	core.AddWarning(w, fmt.Sprintf("further messages that the compliance search finds by another spelling or by the "+
 		"name of a mentioned person, and that are not selected: %d. Read them with `parley message get --filter`. "+
 		"To include them, repeat the command without --filter, and with %s", len(ids), advice))
-}
-
-// warnOfErasedWords counts the searches and reads that lose their words.
-func warnOfErasedWords(w http.ResponseWriter, words []chat.Request) {
-	if n := len(textsErasedBy(chat.Plan{Commands: commandsOf(words)})); n > 0 {
-		w.Header().Add(adminapi.WarningHeader,
-			fmt.Sprintf("records of searches and reads whose words this removal erases too: %d", n))
-	}
 }
 
 // pausedLeftovers returns the events whose texts belong to nothing already before the removal, if a pause of automatic

@@ -401,7 +401,7 @@ func TestHeldWordsAreErasedAfterTheRelease(t *testing.T) {
 		byAdmin--
 	}
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"rooms":["Held"]}`)
-	hasAll(t, p.takes(1, rm, `{"id":1}`), "a legal hold covers them: 2", "this removal erases too: 1",
+	hasAll(t, p.takes(1, rm, `{"id":1}`), "a legal hold covers them: 2",
 		fmt.Sprintf("(newest offsets: %d,%d)", byUser, byAdmin), "erases the words by itself")
 	p.eraseLeftovers()
 	p.erased(free)

@@ -56,7 +56,7 @@ func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 		read(inDesk+"end_date=2001-01-01T00:00:00Z"))
 	other.search("bob", "lunch")
 
-	hasAll(t, p.takes(1, rm, `{"id":1}`), "erases too: 3", "by chance: 8 (newest offsets: "+doubtful+")")
+	hasAll(t, p.takes(1, rm, `{"id":1}`), "by chance: 8 (newest offsets: "+doubtful+")")
 	p.erased(gone...)
 
 	later := p.get("4711")

@@ -215,6 +215,14 @@ func TestSignOutOfSeveralIDs(t *testing.T) {
 	}
 }
 
+func TestNewHoldTakesNoEmptyList(t *testing.T) {
+	f := newFixture(t)
+	f.chatter()
+	for _, body := range []string{`{"rooms":[]}`, `{"categories":[]}`, `{"rooms":["Lobby"],"user_uri":[]}`} {
+		f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", body)
+	}
+}
+
 func TestEmptyListNarrowsAHoldOnlyWithItsRevision(t *testing.T) {
 	f := newFixture(t)
 	f.chatter()

@@ -11,7 +11,7 @@ func TestSettingsWithoutEffectAreRefused(t *testing.T) {
 	f := newFixture(t)
 	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"custom_configuration":"<xsl/>"}`)
 	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"adapter_type":"Akonix"}`)
-	f.expectWarning("archives nothing", "XML", "PATCH", "/compliance/global", `{"adapter_type":"lyncxml"}`)
+	f.refused(400, chat.CodeInvalid, "PATCH", "/compliance/global", `{"adapter_type":"lyncxml"}`)
 	for _, path := range []string{"/policies", "/policies?what_if=true", "/configurations", "/compliance"} {
 		f.refused(400, chat.CodeInvalid, "POST", path, `{"identity":"site:Paris"}`)
 		f.refused(400, chat.CodeInvalid, "POST", path, `{"identity":"pool:other.test"}`)

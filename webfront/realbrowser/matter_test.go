@@ -76,7 +76,6 @@ func TestFalcon(t *testing.T) {
 	b.find(`//*[@role="status"][.="Found 4 messages, oldest first."]`)
 	b.click(`//button[.="Save as the hold’s terms"]`)
 	b.find(export + `//q[.="falcon OR peregrine"]`)
-	b.find(`//section[@aria-label="Warnings"][contains(., "The query has operators")]`)
 	for i, text := range []string{"advice", "memo"} {
 		b.click(hit(text) + `//button[.="Withhold…"]`)
 		if i == 0 { // the second dialog offers the same reason

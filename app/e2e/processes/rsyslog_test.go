@@ -158,7 +158,8 @@ func TestRsyslog(t *testing.T) {
 	p.addSyslogServer(siem)
 	feeds := map[string]string{"tcp": fmt.Sprint("address=127.0.0.1:", siem.tcp), "tls": "server=siem"}
 	for feed, option := range feeds {
-		p.succeeds("parley", "feed", "set", feed, "--adapter", "syslog", "--option", option)
+		p.succeeds("parley", "feed", "set", feed, "--adapter", "syslog", "--option", option,
+			"--option", "framing=octet-counting")
 	}
 	stop := p.administer()
 	defer stop()

@@ -72,7 +72,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	hold := cmd.Flags().String("hold", "", "export what this legal `HOLD` covers, with its terms and marks, in the "+
 		"place of people and rooms; --since and --until narrow it further, and --filter replaces its terms")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (failure error) {
 		if out == "" {
 			return shell.Usagef("case export: no directory; give a new one with --out DIR, or a new file with --out NAME.zip")
 		}
@@ -128,7 +128,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 			return shell.Failed("case export", err)
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
-		defer a.printVerdict(w.Checked)
+		defer a.printVerdict(w.Checked, &failure)
 		if a.JSON {
 			return a.Emit(w)
 		}

@@ -134,8 +134,8 @@ func (a *app) feedSetCmd() *cobra.Command {
 					return shell.Usagef("feed set: option %q is not NAME=VALUE", o)
 				}
 				if furtherOption.MatchString(value) {
-					a.Warn(fmt.Sprintf("the option %s gets the whole value %q; for several options, repeat --option",
-						name, value))
+					return shell.Usagef("feed set: the option %s would get the whole value %q; for several options, "+
+						"repeat --option", name, value)
 				}
 				all[name] = value
 			}

@@ -50,7 +50,7 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 				return shell.Usagef("user invite: give one of mail addresses, --file FILE and --without-password")
 			}
 			if len(args) == 1 && !strings.Contains(args[0], "@") && filepath.Ext(args[0]) != "" {
-				u.Warn(fmt.Sprintf("to read a file, write --file %s", args[0]))
+				return shell.Usagef("user invite: that is no mail address; to read a file, write --file %s", args[0])
 			}
 			if err := u.checkGuestOptions(); err != nil {
 				return err
@@ -68,7 +68,8 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` when their access ends, or its last day (UTC)")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
-	flags.BoolVar(&u.changes.Force, "force", false, "do not ask about other domains, or about earlier messages")
+	flags.BoolVar(&u.changes.Force, "force", false,
+		"do not ask about other domains or earlier messages, and accept any loss of coverage")
 	return cmd
 }
 

@@ -51,8 +51,9 @@ type localNode struct {
 
 // findLocalNode returns the node of --data, of --config, of --dir, or else that of the package.
 func (a *app) findLocalNode(data string) (n localNode, err error) {
-	if a.Server != "" {
-		a.Warn("--server has no effect: this command changes the files of the node on this machine")
+	if a.Server != "" && a.Server != a.Env("PARLEY_SERVER") { // the variable is for all commands
+		return n, shell.Usagef("--server has no effect, so nothing was done: this command changes the files of the " +
+			"node on this machine. Run it on that node, without --server")
 	}
 	n.data = data
 	if data == "" {

@@ -72,7 +72,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to verify --checkpoint; if the key was replaced, give this option once for each key; one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
 	cmd.Flags().Uint64Var(&f.From, "from", 0, "begin with event `OFFSET`")
 	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last event that the feed has delivered")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (failure error) {
 		if f.Feed == "" || f.Out == "" {
 			return shell.Usagef("feed prove: give --feed FEED and --out DIR")
 		}
@@ -107,7 +107,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 			faults = cmp.Or(faults, fmt.Errorf("feed prove: not proven: the files of feed %s are not as its receipts "+
 				"say", p.Feed))
 		}
-		defer a.printVerdict(p.Checked)
+		defer a.printVerdict(p.Checked, &failure)
 		if f.To == 0 {
 			a.warnOfStalledFeed(cmd.Context(), p.Feed)
 		}

@@ -250,7 +250,8 @@ func TestHoldsOnPeopleWithoutAccountAreListed(t *testing.T) {
 		return out.String(), errs.String()
 	}
 	for hold, users := range map[string]string{"leaver": "pat", "both": "alice,pat", "removed": "gone", "typo": "pta"} {
-		_, warnings := run("hold", "set", hold, "--reason", "x", "--user", users, "--with-rooms=false")
+		_, warnings := run("hold", "set", hold, "--reason", "x", "--user", users, "--with-rooms=false", "--what-if")
+		run("hold", "set", hold, "--reason", "x", "--user", users, "--with-rooms=false", "--force")
 		if strings.Contains(warnings, "check the spelling") != (hold == "typo") {
 			t.Errorf("a hold on %s warns: %s", users, warnings)
 		}

@@ -24,7 +24,7 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 	flags.StringVar(&earlier, "since-checkpoint", "",
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
 	flags.StringVar(&out, "out", "", "new zip `FILE`")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) (failure error) {
 		if !ediscovery.IsZip(out) {
 			return shell.Usagef("supervision prove: give a new file with --out NAME.zip")
 		}
@@ -37,7 +37,7 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 			return shell.Failed("supervision prove", err)
 		}
 		written.Checked = a.checkProof(cmd.Context(), out)
-		defer a.printVerdict(written.Checked)
+		defer a.printVerdict(written.Checked, &failure)
 		if a.JSON {
 			err = a.Emit(written)
 		} else {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -19,8 +20,11 @@ func (a *app) checkProof(ctx context.Context, name string) handover.Checked {
 }
 
 // printVerdict prints on standard error, because scripts read the output. Commands defer it, so that no long report
-// pushes it off the screen.
-func (a *app) printVerdict(checked handover.Checked) {
+// pushes it off the screen. It makes a command fail whose files do not pass the check, unless that has failed already.
+func (a *app) printVerdict(checked handover.Checked, failure *error) {
+	if checked.IsDamaged() && *failure == nil {
+		*failure = errors.New("not proven: the files are written, but fail the recipient's check")
+	}
 	if checked.Verdict == nil || checked.IsClean() && (a.JSON || a.Quiet) {
 		return
 	}

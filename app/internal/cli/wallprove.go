@@ -29,7 +29,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 	cmd.Flags().BoolVar(&allEvents, "all-events", false, "include all events since the pool began, for a "+
 		"recipient who does not rely on the pool's index and signature")
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) (failure error) {
 		if !ediscovery.IsZip(out) {
 			return shell.Usagef("wall prove: give a new file with --out NAME.zip")
 		}
@@ -44,7 +44,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 			return shell.Failed("wall prove", err)
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
-		defer a.printVerdict(w.Checked)
+		defer a.printVerdict(w.Checked, &failure)
 		if a.JSON {
 			err = a.Emit(w)
 		} else {

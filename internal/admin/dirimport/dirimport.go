@@ -257,8 +257,6 @@ func (in *reading) skip(line uint32, why string) {
 
 // Notes about entries of a file.
 const (
-	noteNoState = "an account of Active Directory without userAccountControl, so the file does not say whether it is " +
-		"disabled, and a new account is enabled; export that attribute with an account that may read it"
 	noteCutAddress = "an address that goes on after ; or ?, so the account has only the first part; give each " +
 		"address a value of its own"
 	noteMemberURL = "a dynamic group whose memberURL cannot be evaluated in a file, so those members are not " +

@@ -111,6 +111,7 @@ func (in *reading) entryRow(e *entry, name string) (row chat.ImportRow, skip str
 		return row, string(DomainRoot), nil
 	}
 	place(&row, e.steps)
+	in.tree.seeDomain(e)
 	if row.ID, err = guid(e); err != nil {
 		return row, "", err
 	}
@@ -221,9 +222,26 @@ func (in *reading) person(row chat.ImportRow, e *entry) (chat.ImportRow, string,
 		row.Enabled, row.Has = on, row.Has|bulk.HasEnabled
 	}
 	if err == nil && !known && e.inActiveDirectory() && e.has("objectguid") {
-		in.note(e.line, noteNoState, "")
+		err = in.checkStateless(&row)
 	}
 	return row, "", err
+}
+
+var errNoState = errors.New("this account of Active Directory has no userAccountControl, so it may be disabled; " +
+	"export that attribute with an account that may read it")
+
+// checkStateless refuses a new account whose state the file hides. An existing account keeps its state.
+func (in *reading) checkStateless(row *chat.ImportRow) error {
+	if in.o.HasAddress == nil {
+		return errNoState
+	}
+	switch exists, err := in.o.HasAddress(in.ctx, row.Address); {
+	case err != nil:
+		return poolError{err}
+	case !exists:
+		return errNoState
+	}
+	return nil
 }
 
 // poolError is an error of a question to the pool. It is no fault of a row, and ends the reading.

@@ -180,9 +180,33 @@ func TestAddressesInAnyOrder(t *testing.T) {
 3 user Address=SIP:d@x.test Email=c@x.test`)
 }
 
+func TestMemberOfAnotherDomainIsNotItsNamesake(t *testing.T) {
+	file := func(member string) string {
+		return record("cn=ann,dc=x", "user", "mail: ann@x.test") +
+			record("cn=bo,dc=child,dc=x", "user", "mail: bo@x.test") +
+			record("cn=Staff,dc=x", "group", "member: "+member)
+	}
+	for member, isForeign := range map[string]bool{
+		"cn=ann,DC=X": false, "cn=ann": false, "cn=bo,dc=child,dc=x": false, "cn=earlier,dc=child,dc=x": false,
+		"cn=ann,dc=partner": true, "cn=bo,dc=x": true, "cn=earlier,dc=partner": true,
+	} {
+		if got := read(t, FormatLDIF, file(member), Options{}); strings.Contains(got, "another domain") != isForeign {
+			t.Errorf("%s: %s", member, got)
+		}
+		got := read(t, FormatLDIF, file(member), Options{Lenient: true})
+		if strings.Contains(got, "Members=[]") != isForeign {
+			t.Errorf("%s, lenient: %s", member, got)
+		}
+	}
+}
+
 func TestFileNamesWhatItCannotTell(t *testing.T) {
 	ldif := record("cn=ann,dc=x", "user", "objectGUID: 11111111-2222-4333-8444-555555555555", "mail: ann@x.test")
-	if got := read(t, FormatLDIF, ldif, Options{}); !strings.Contains(got, "1 note: "+noteNoState) {
+	if got := read(t, FormatLDIF, ldif, Options{}); !strings.Contains(got, errNoState.Error()) {
+		t.Error(got)
+	}
+	existing := Options{HasAddress: func(context.Context, string) (bool, error) { return true, nil }}
+	if got := read(t, FormatLDIF, ldif, existing); strings.Contains(got, errNoState.Error()) {
 		t.Error(got)
 	}
 	got := read(t, FormatLDIF, ldif, Options{AddressFrom: []string{"mial"}})

@@ -39,8 +39,7 @@ type Line struct {
 
 // People is a list of people.
 type People struct {
-	Lines    []Line
-	Warnings []string
+	Lines []Line
 }
 
 // ReadPeople reads a text with addresses as people paste them, with tables of accounts, or with both. A table has the
@@ -57,7 +56,7 @@ func ReadPeople(text string) *People {
 			if current == nil {
 				people.skipTitles()
 			}
-			current = people.replaceTable(current, found)
+			current = found
 			continue
 		}
 		line := Line{Number: number, Text: userinput.Trim(raw), raw: raw}
@@ -71,7 +70,6 @@ func ReadPeople(text string) *People {
 			people.addPasted(line)
 		}
 	}
-	people.replaceTable(current, nil)
 	return people
 }
 
@@ -96,19 +94,6 @@ func (p *People) skipTitles() {
 			line.Skipped, line.Err = "a title above the header", nil
 		}
 	}
-}
-
-// replaceTable adds the warnings of a table that has ended, and returns the next table.
-func (p *People) replaceTable(ended, next *peopleTable) *peopleTable {
-	if ended == nil {
-		return next
-	}
-	for _, name := range ended.head.passed {
-		if nearColumn(name) == "enabled" {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("the column %q is ignored; did you mean enabled?", name))
-		}
-	}
-	return next
 }
 
 // BadLines returns the lines with an error as a list to correct. It keeps their header rows, without which another
@@ -176,6 +161,10 @@ func newPeopleTable(line string) *peopleTable {
 
 // read fills in the person of a row, and why the row is skipped.
 func (t *peopleTable) read(line *Line) error {
+	if i := slices.IndexFunc(t.head.passed, func(name string) bool { return nearColumn(name) == "enabled" }); i >= 0 {
+		return fmt.Errorf("the column %q is unknown, so the row may be of somebody who has left; rename it to "+
+			"enabled, or remove it", t.head.passed[i])
+	}
 	cells, err := t.cellsOf(line.raw)
 	if err != nil {
 		return err

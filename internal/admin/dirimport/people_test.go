@@ -216,10 +216,10 @@ func TestSignInNameIsTheAccountAndPrimaryProxyTheMailbox(t *testing.T) {
 	want(t, read(t, FormatCSV, text, existing), "2 user Address=cm@t.test\n3 user Address=bo@x.test")
 }
 
-func TestMisspeltColumnOfStatesIsWarnedOf(t *testing.T) {
-	got := strings.Join(ReadPeople("Name,Email,Enabeld\nAnn Lee,ann@x.test,False").Warnings, "\n")
-	if !strings.Contains(got, "did you mean enabled?") {
-		t.Errorf("the warnings are %q", got)
+func TestRowUnderAMisspeltColumnOfStatesIsRefused(t *testing.T) {
+	got := ReadPeople("Name,Email,Enabeld\nAnn Lee,ann@x.test,False").Lines[0]
+	if got.Err == nil || !strings.Contains(got.Err.Error(), "rename it to enabled") || len(got.People) > 0 {
+		t.Errorf("the line is %+v", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package dirimport
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
@@ -35,6 +36,10 @@ type tree struct {
 	primary map[primary][]string // addresses by their primary group
 	logins  map[string][]string  // addresses by uid
 
+	domains     map[string]bool   // those of the file's entries, in lower case
+	firstDomain string            // that of the first entry
+	otherDomain map[uint64]string // that of an entry, unless it is the first
+
 	skipped       map[uint64]Reason // why the entries are ignored that are passedOver in at
 	skippedLogins map[string]Reason // the same by uid
 
@@ -64,6 +69,7 @@ func newTree() *tree {
 	return &tree{
 		seed: maphash.MakeSeed(), at: map[uint64]seen{}, places: map[string]uint32{}, ranged: map[uint64]*pending{},
 		primary: map[primary][]string{}, logins: map[string][]string{},
+		domains: map[string]bool{}, otherDomain: map[uint64]string{},
 		skipped: map[uint64]Reason{}, skippedLogins: map[string]Reason{},
 	}
 }
@@ -80,6 +86,36 @@ func (t *tree) key(steps []dn.RDN) uint64 {
 }
 
 func (t *tree) see(steps []dn.RDN, what seen) { t.at[t.key(steps)] = what }
+
+// seeDomain records the DC= parts of an entry.
+func (t *tree) seeDomain(e *entry) {
+	domain := strings.ToLower(e.domain)
+	if len(t.domains) == 0 {
+		t.firstDomain = domain
+	}
+	t.domains[domain] = true
+	if domain != t.firstDomain {
+		t.otherDomain[t.key(e.steps)] = domain
+	}
+}
+
+// isForeign reports whether a member's DC= parts are not those of the file's entry with that name. If the file has no
+// such entry, any of its domains fits. The pool ignores these parts, so it would take a namesake for a foreign member.
+func (t *tree) isForeign(member string) bool {
+	steps, domain, err := dn.Split(member)
+	if err != nil || domain == "" || !strings.Contains(member, "=") {
+		return false
+	}
+	domain = strings.ToLower(domain)
+	switch key := t.key(steps); t.at[key] {
+	case passedOver: // it is skipped anyway
+		return false
+	case somebody:
+		own := cmp.Or(t.otherDomain[key], t.firstDomain)
+		return own != "" && own != domain
+	}
+	return !t.domains[domain] && !t.domains[""]
+}
 
 // skip records an entry that is ignored.
 func (t *tree) skip(e *entry, why Reason) {
@@ -247,6 +283,10 @@ func (in *reading) giveGroup(h *pending) bool {
 	if from := h.missing(); h.parts != nil && from >= 0 {
 		return in.give(row, &RowError{row.Line, fmt.Errorf("the list of members is incomplete: those from %d on are missing; also search for member;range=%[1]d-*, and add the result to the file", from)})
 	}
+	if i := slices.IndexFunc(row.Members, t.isForeign); i >= 0 && !in.o.Lenient {
+		return in.give(row, &RowError{row.Line, fmt.Errorf("the member %q is in another domain; add its entry to the "+
+			"file, or skip it with --lenient", row.Members[i])})
+	}
 	if h.memberURL != "" {
 		in.note(row.Line, noteMemberURL, h.memberURL)
 	}
@@ -283,6 +323,10 @@ func (in *reading) listedMembers(h *pending) []string {
 	t, line := in.tree, h.row.Line
 	members := h.row.Members[:0:0]
 	for _, member := range h.row.Members {
+		if t.isForeign(member) {
+			in.note(line, noteMember+"in another domain", member)
+			continue
+		}
 		if steps, _, err := dn.Split(member); err == nil && strings.Contains(member, "=") {
 			key := t.key(steps)
 			if t.at[key] == passedOver {

@@ -50,6 +50,7 @@ type HeldGroup struct {
 }
 
 // HoldChange is the body of PUT /holds/{hold}. Missing fields stay as they are; in a new hold they do not restrict it.
+// A new hold takes no empty list.
 type HoldChange struct {
 	Reason     *string       `json:"reason,omitempty" doc:"for people, at most 4096 bytes"`
 	Rooms      *[]string     `json:"rooms,omitempty" doc:"names, addresses or GUIDs; empty: all"`
@@ -112,6 +113,8 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 	cmd := &chat.SetHold{Hold: name, Create: c.Create}
 	if h, ok := s.Holds().Hold(name); ok && !h.Released {
 		cmd.Info, cmd.Revision = h.Info, h.Revision
+	} else if err := c.checkNoEmptyList(); err != nil {
+		return nil, err
 	}
 	if c.Revision != nil {
 		cmd.Revision = *c.Revision
@@ -161,6 +164,20 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		*t.to = at
 	}
 	return cmd, nil
+}
+
+// checkNoEmptyList refuses an empty list in a new hold. It would mean all, but may be a variable that is not set.
+func (c *HoldChange) checkNoEmptyList() error {
+	for _, list := range []struct {
+		field string
+		items *[]string
+	}{{"user_uri", c.UserURI}, {"rooms", c.Rooms}, {"categories", c.Categories}} {
+		if list.items != nil && len(*list.items) == 0 {
+			return chat.Refuse(chat.CodeInvalid, "the list %s is empty, so no legal hold was set; fill it, or leave "+
+				"it out if it is not to limit the hold", list.field).InField(list.field)
+		}
+	}
+	return nil
 }
 
 // reachAfter returns the reach of a hold after a change. A hold that had people and keeps some also keeps the options

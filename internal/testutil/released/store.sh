@@ -196,10 +196,14 @@ store_approvals() {
 
 store_supervision_of_06() {
 	local file
-	p group new Dissolved --members-add xena
-	p supervision set Files --user group:Dissolved --sample 1% --files
-	p group rm Dissolved --force # from 0.8 on, only a directory sync can do this
-	p supervision set Files --user xena --force # this applies at once, because the group is gone
+	if since 0.8; then # only a directory sync can remove a supervised group
+		p supervision set Files --user xena --sample 1% --files
+	else
+		p group new Dissolved --members-add xena
+		p supervision set Files --user group:Dissolved --sample 1% --files
+		p group rm Dissolved --force
+		p supervision set Files --user xena --force # this applies at once, because the group is gone
+	fi
 	sign_in xena
 	file=$(web POST "/chat/v1/rooms/$lobby/files/0123456789abcde0?name=offer.txt&size=5" -d offer | jq -c .file)
 	json POST "/rooms/$lobby/posts" '{"key":"aaaaaaaaaaaaaaa9","text":"for review","files":['"$file"']}'
@@ -235,6 +239,7 @@ store_changes_and_removals() {
 	p room new Gone --category Gone
 	p room rm Gone --force
 	p category rm Gone --force
+	p pool set --site Berlin
 	p config new site:Berlin --max-file-size-kb 50000
 	p config rm site:Berlin --force
 	p endpoint new gone@contoso.test --display-name Gone
@@ -267,10 +272,9 @@ store_changes_and_removals() {
 	p second-factor optional --force
 	p device-password require --force
 	p device-password optional --force
-	p pool set --site Berlin
 	p sip trace --user xena --for 1s --out pool/trace
-	p compliance new site:Ulm --adapter-type jsonl --adapter-output-directory /srv/pool/unused
-	p compliance rm site:Ulm --force
+	p compliance new site:Berlin --adapter-name Unused --adapter-output-directory /srv/pool/unused
+	p compliance rm site:Berlin --force
 	p feed set gone --adapter jsonl --option dir=/srv/pool/gone
 	p feed rm gone --force
 }

@@ -35,11 +35,17 @@ func (l List) Query() event.Query {
 	return event.Query{Text: strings.Join(l.Terms, betweenTerms), Match: event.MatchBoolean}
 }
 
-// CheckNotation refuses a list in which a term has a notation of another search tool. ReadList accepts some of these,
-// because the stored terms of legal holds can have them.
+var errNameOrTerms = errors.New("this can be one name or two terms; for a name, remove the comma, and otherwise " +
+	"put each term on a line of its own")
+
+// CheckNotation refuses a list in which a term has a notation of another search tool, or an unclear comma. ReadList
+// accepts some of these, because the stored terms of legal holds can have them.
 func (l List) CheckNotation() error {
 	for _, term := range l.Terms {
 		err := words.CheckNotation(term)
+		if err == nil && len(l.Terms) > 1 && isNameWithComma(term) {
+			err = errNameOrTerms
+		}
 		switch {
 		case err == nil || IsPattern(term):
 		case len(l.Terms) == 1:
@@ -167,15 +173,15 @@ func isSeveralWords(text string) bool {
 // messages.
 func termsOf(text string) []string {
 	items := itemsOf(text)
-	if len(items) < 2 || IsNameWithComma(text) || slices.ContainsFunc(items, isSeveralWords) {
+	if len(items) < 2 || isNameWithComma(text) || slices.ContainsFunc(items, isSeveralWords) {
 		return alternativesOf(text)
 	}
 	return items
 }
 
-// IsNameWithComma reports whether a text is like "Smith, John" or "Dewey, Howe & Co.". Among several lines that is one
+// isNameWithComma reports whether a text is like "Smith, John" or "Dewey, Howe & Co.". Among several lines that is one
 // term, although its author may mean two.
-func IsNameWithComma(text string) bool {
+func isNameWithComma(text string) bool {
 	items := itemsOf(text)
 	if len(items) != 2 || isSeveralWords(items[0]) && isSeveralWords(items[1]) || words.FirstOperator(text) != "" {
 		return false
@@ -367,7 +373,7 @@ func checkTerm(text string, mayHaveNames bool) error {
 		return errLongTerm
 	case strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || r < ' ' && r != '\t' }):
 		return errors.New("the term has a damaged character; save the list as UTF-8")
-	case len(itemsOf(text)) > 1 && !(mayHaveNames && IsNameWithComma(text)):
+	case len(itemsOf(text)) > 1 && !(mayHaveNames && isNameWithComma(text)):
 		return errSeveral
 	}
 	intent, err := IntentOf(text)

@@ -56,14 +56,14 @@ func TestNotationsOfOtherTools(t *testing.T) {
 		"bribe ONEAR paid", "bribe AROUND(3) paid", "bribe BUT NOT paid", "bribe and paid", "bribe not paid", "bribe~",
 		"bribe~2", `"bribe paid"~5`, "bribe^2", "+bribe -lunch", "bribe !lunch", "bribe&&paid", "bribe|kickback",
 		"br?be", "br*be", "br%ibe", "from:bob@x.test", "participants:bob", `subject:"the bribe"`, "sent>=2026-01-01",
-		"date:[2025 TO 2026]", "ANY(bribe kickback)", "bribe from: bob"} {
+		"date:[2025 TO 2026]", "ANY(bribe kickback)", "bribe from: bob", `"insid* trad*"`} {
 		if CheckNotation(text) == nil {
 			t.Errorf("%s is accepted", text)
 		}
 	}
 	for _, text := range []string{"bribe paid", "brib*", "bribe NEAR/5 paid NOT lunch", `"pump and dump"`, `"-lunch"`,
 		`"from:bob"`, "kick-back", "C++", "AT&T", "Dewey & Howe", "why?", "50%", "12:30", "sip:bob@x.test",
-		"https://x.test/a?b=c", "401(k)", "--force", "-5"} {
+		"https://x.test/a?b=c", "401(k)", "--force", "-5", `"br*be"`} {
 		if err := CheckNotation(text); err != nil {
 			t.Errorf("%s: %v", text, err)
 		}

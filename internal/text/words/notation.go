@@ -1,6 +1,7 @@
 package words
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ var (
 	searchNotation = regexp.MustCompile(`^\pL+:["“„«(\[@#\pL\d]|^\pL+(?:[<>]=?|<>)["\d]|^\pL+[*?%]+\pL+\*?$|` +
 		`\pL\|\|?\pL|^(?:ALL|ANY|NONE|WORDS|XRANK)\(|^(?i:from|to|in|has|before|after):$`)
 	addressScheme = regexp.MustCompile(`^(?i:sips?|mailto|tel):`)
+	wildcardEnd   = regexp.MustCompile(`\pL\*[\s"“”»]`)
 	proximity     = regexp.MustCompile(`^(?i:o?near|adj|pre|w)/(?:\d+|[sp])$`)
 )
 
@@ -27,6 +29,9 @@ func CheckNotation(text string) error {
 	if i := slices.IndexFunc(tokens, isForeign); i >= 0 {
 		return fmt.Errorf("%s is a notation of other search tools; use %s, %s",
 			tokens[i].text, operatorsWithNear, orQuote)
+	}
+	if slices.ContainsFunc(tokens, func(t token) bool { return isPhrase(t.text) && wildcardEnd.MatchString(t.text) }) {
+		return errors.New("a phrase has no wildcards; write its words in full, or join them with NEAR/1 without quotes")
 	}
 	if word := innerWord(tokens, "and", "not"); word != "" {
 		return fmt.Errorf("%q is an operator only in capitals; write %s, or put the phrase in quotes",

@@ -80,11 +80,16 @@ func AddWarnings(w http.ResponseWriter, texts []string) {
 	}
 }
 
+// IsStranger reports whether a principal is an address that nobody in the pool has or had.
+func IsStranger(s *chat.State, p event.Principal) bool {
+	return len(s.People().Owners(p)) == 0 && !p.Parked() && strings.HasPrefix(string(p), "sip:")
+}
+
 // WarnOfStrangers names the first of some authors whose address the pool does not know. That may be a misspelt name,
 // but also a person whose messages are yet to be imported. The pool knows the addresses of people who have left.
 func WarnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Principal) {
 	for _, p := range authors {
-		if len(s.People().Owners(p)) == 0 && !p.Parked() && strings.HasPrefix(string(p), "sip:") {
+		if IsStranger(s, p) {
 			w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("%+q has no account in this pool; check the spelling, "+
 				"unless you mean an author of imported messages", p.Address()))
 			return

@@ -1,8 +1,6 @@
 package core
 
 import (
-	"net/http"
-
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/policy"
@@ -37,7 +35,7 @@ func checkScope(s *chat.State, scope event.Scope, remedy string) error {
 		"their own. If that is this pool's site, run `parley pool set --site` first%s", scope, remedy)
 }
 
-// checkAdapter refuses a new stylesheet, and a new adapter that parley does not have.
+// checkAdapter refuses a new stylesheet, and a new adapter that parley does not have or that has no directory.
 func checkAdapter(stored, next *event.ComplianceInfo) error {
 	if next.CustomConfiguration != "" && next.CustomConfiguration != stored.CustomConfiguration {
 		return chat.Refuse(chat.CodeInvalid, "a stylesheet would have no effect, because the archive gets plain XML; "+
@@ -48,14 +46,9 @@ func checkAdapter(stored, next *event.ComplianceInfo) error {
 		return chat.Refuse(chat.CodeInvalid, "the adapter %q would archive nothing; use lyncxml, or `parley feed set` "+
 			"for another format", next.AdapterType).InField("adapter_type")
 	}
-	return nil
-}
-
-// warnOfIdleArchiving says that a compliance configuration with an adapter still lacks something.
-func warnOfIdleArchiving(w http.ResponseWriter, c chat.Command) {
-	if set, ok := c.(*chat.SetCompliance); ok && set.Info.AdapterType != "" {
-		if _, archives := chat.ArchivingOf(&set.Info); !archives {
-			AddWarning(w, "this configuration archives nothing: only the XML adapter with an output directory does")
-		}
+	if next.AdapterType != "" && next.AdapterType != stored.AdapterType && next.OutputDirectory == "" {
+		return chat.Refuse(chat.CodeInvalid, "the adapter would archive nothing without a directory; "+
+			"also give --adapter-output-directory").InField("adapter_output_directory")
 	}
+	return nil
 }

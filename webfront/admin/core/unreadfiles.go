@@ -8,19 +8,11 @@ import (
 	"parley/projections/chat"
 )
 
-// warnOfUnreadFiles warns of a command after which content policies do not get the contents of files.
+// warnOfUnreadFiles warns of a content policy that does not get the contents of files.
 func warnOfUnreadFiles(w http.ResponseWriter, s *chat.State, c chat.Command) {
-	switch c := c.(type) {
-	case *chatcmd.SetFileReading:
-		if c.Off {
-			warnOfCoverage(w, []string{"stop reading files. Content policies treat each new upload as unreadable, " +
-				"and do not check its contents later"})
-		}
-	case *chatcmd.SetContentPolicy:
-		if c.Info.Files && !s.ReadsFiles() {
-			AddWarning(w, "the reading of files is off, so this policy treats each upload as unreadable, and finds "+
-				"no term in it. To read files, run `parley pool file-reading on`")
-		}
+	if set, ok := c.(*chatcmd.SetContentPolicy); ok && set.Info.Files && !s.ReadsFiles() {
+		AddWarning(w, "the reading of files is off, so this policy treats each upload as unreadable, and finds "+
+			"no term in it. To read files, run `parley pool file-reading on`")
 	}
 }
 

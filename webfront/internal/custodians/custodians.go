@@ -90,7 +90,7 @@ func (r Resolver) Resolve(ctx context.Context, q Question) (Selection, error) {
 	sel.Tenures = r.State.People().Find(sel.People...)
 	sel.Notes = append(sel.Notes, Notes(LeftOut(r.State, sel.People, names))...)
 	if !q.PresentMembers {
-		notes, err := NotesOnEarlierGroups(r.State, history, slices.Concat(named, sel.People), q.Period)
+		notes, err := NotesOnEarlierGroups(r.State, history, names, slices.Concat(named, sel.People), q.Period)
 		if err != nil {
 			return Selection{}, err
 		}

@@ -3,6 +3,7 @@ package custodians
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"parley/internal/past/recipients"
 	"parley/log/event"
@@ -10,8 +11,10 @@ import (
 )
 
 // NotesOnEarlierGroups names the removed groups that had the name of a selected group, if the selection lacks somebody
-// who was in them during a period. selected has people and groups.
-func NotesOnEarlierGroups(s *chat.State, read recipients.Memberships, selected []event.Principal, period event.Period,
+// who was in them during a period. selected has people and groups, and typed the names from which they come. It refuses
+// such a group unless it was typed with its id, because its name can mean either group.
+func NotesOnEarlierGroups(s *chat.State, read recipients.Memberships, typed []string, selected []event.Principal,
+	period event.Period,
 ) (notes []string, err error) {
 	for _, who := range selected {
 		id, isGroup := who.Group()
@@ -30,11 +33,16 @@ func NotesOnEarlierGroups(s *chat.State, read recipients.Memberships, selected [
 				_, isCovered := slices.BinarySearch(covered, p)
 				return isCovered
 			})
-			if len(leftOut) > 0 {
-				notes = append(notes, fmt.Sprintf("an earlier group with the name %q was removed. People who were in "+
-					"it during the period and are left out: %d. To add them, also name %s",
-					name, len(leftOut), earlier))
+			if len(leftOut) == 0 {
+				continue
 			}
+			const fact = "an earlier group with the name %q was removed. People who were in it during the period " +
+				"and are left out: %d. To add them, also name %s"
+			note := fmt.Sprintf(fact, name, len(leftOut), earlier)
+			if !slices.ContainsFunc(typed, func(text string) bool { return strings.EqualFold(text, string(who)) }) {
+				return nil, chat.Refuse(chat.CodeInvalid, "%s. For the present group alone, write %s", note, who)
+			}
+			notes = append(notes, note)
 		}
 	}
 	return notes, nil

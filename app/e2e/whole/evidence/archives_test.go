@@ -190,7 +190,8 @@ func TestArchivesAfterAnErasure(t *testing.T) {
 	must(t, os.WriteFile(template, []byte(onlyTexts), 0o600))
 	s.run("feed set pages --adapter lyncxml --every 0s --template", template, "--option", "dir="+s.archiveDir())
 	s.run("feed set program --adapter external --every 0s --option program=keep")
-	s.run("feed set siem --adapter syslog --every 0s --option address=" + syslogReceiver(t))
+	s.run("feed set siem --adapter syslog --every 0s --option framing=octet-counting --option address=" +
+		syslogReceiver(t))
 	adapters = append(adapters, "pages")
 	erased := s.post()
 	s.deliver()

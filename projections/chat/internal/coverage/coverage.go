@@ -81,7 +81,8 @@ func (x *scope) add(s *state.State, e *event.Draft) {
 		x.feeds = true
 	case *event.CategoryCreated, *event.CategoryChanged, *event.CategoryRemoved:
 		x.categories = true
-	case *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.SupervisionSet, *event.SupervisionRemoved:
+	case *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.SupervisionSet, *event.SupervisionRemoved,
+		*event.FileReadingSet:
 		x.oversight = true
 	case *event.WallSet:
 		x.reviewers = hasSupervision(s)

@@ -18,9 +18,11 @@ import (
 
 // comparePolicies must keep the words `content policy "`: by them, package ediscovery recognises stored approvals.
 func (c *comparison) comparePolicies() {
+	stopsReading := c.before.ReadsFiles() && !c.after.ReadsFiles()
 	for old := range c.before.Oversight.Policies() {
 		now, exists := c.after.Oversight.Policy(old.Name)
-		if exists && now.Revision == old.Revision {
+		losesFiles := stopsReading && old.Info.Files
+		if exists && now.Revision == old.Revision && !losesFiles {
 			continue
 		}
 		loss := effect.On(effect.WeakenPolicy, effect.ContentPolicy, old.Name)
@@ -30,6 +32,9 @@ func (c *comparison) comparePolicies() {
 			continue
 		}
 		ways := append(weakerPolicy(&old.Info, &now.Info), c.fewerPeople(&loss, usersOf(&old), usersOf(&now))...)
+		if losesFiles {
+			ways = append(ways, "the contents of new files are not checked, not even later")
+		}
 		c.addBecause(loss.Described("weaken content policy %q", old.Name), ways)
 	}
 }

@@ -24,7 +24,7 @@ func (q *request) findEntries(st *chat.State, in *adminapi.Invite) (accounts []s
 		return make([]string, len(q.out.People)), nil
 	}
 	list := dirimport.ReadPeople(in.List)
-	q.out.BadLines, q.out.Warnings = list.BadLines(), list.Warnings
+	q.out.BadLines = list.BadLines()
 	skipped := 0
 	for _, line := range list.Lines {
 		entry := adminapi.Invitee{Line: line.Number, Text: plain.Truncate(line.Text, maxQuotedBytes)}

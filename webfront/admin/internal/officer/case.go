@@ -63,7 +63,7 @@ func (a *API) caseRoutes() []core.Route {
 // ofCase returns a handler that reads the question for a case. The answer reads the log, for at most MaxRebuilds requests at once.
 func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Prover, adminapi.CaseQuery) error) core.Handler {
 	return a.proving(func(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {
-		r, hold, err := a.readHold(w, r)
+		r, hold, err := a.readHold(r)
 		if err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err := a.readMarks(r, &q); err != nil {
 			return err
 		}
-		if err := a.readCulling(w, r, &q, hold.terms); err != nil {
+		if err := a.readCulling(r, &q, hold.terms); err != nil {
 			return err
 		}
 		chooseParticipants(&q)

@@ -22,9 +22,7 @@ var cullingParams = []core.Param{
 }
 
 // readCulling adds the terms and the withheld messages of a request to a query.
-func (a *API) readCulling(
-	w http.ResponseWriter, r *http.Request, q *adminapi.CaseQuery, termsOfHold string,
-) (err error) {
+func (a *API) readCulling(r *http.Request, q *adminapi.CaseQuery, termsOfHold string) (err error) {
 	v := core.QueryOf(r)
 	if v.Has("filter") {
 		q.Filter = strings.TrimSpace(v.Get("filter"))
@@ -59,7 +57,7 @@ func (a *API) readCulling(
 		return nil
 	}
 	filter := v.Get("filter") // not trimmed, so that its lines keep their numbers
-	terms, err := a.compileCaseTerms(w, r, filter, filter == termsOfHold)
+	terms, err := a.compileCaseTerms(r, filter, filter == termsOfHold)
 	if err != nil {
 		return err
 	}

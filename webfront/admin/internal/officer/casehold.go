@@ -31,7 +31,7 @@ func (a *API) readMarks(r *http.Request, q *adminapi.CaseQuery) (err error) {
 
 // readHold returns a request with the scope and the terms of the legal hold that it names, and the rest of the hold.
 // A request without a hold stays as it is.
-func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, exportedHold, error) {
+func (a *API) readHold(r *http.Request) (*http.Request, exportedHold, error) {
 	if !r.URL.Query().Has(caseOfHold.Name) {
 		return r, exportedHold{}, nil
 	}
@@ -51,10 +51,7 @@ func (a *API) readHold(w http.ResponseWriter, r *http.Request) (*http.Request, e
 	}
 	query.Set(caseOfHold.Name, hold.Name)
 	switch {
-	case query.Has("filter"):
-		if matter.Terms != "" && matter.Terms != query.Get("filter") {
-			core.AddWarning(w, "the filter replaces the terms of the hold in this export")
-		}
+	case query.Has("filter"): // it replaces the terms
 	case matter.TermsErased:
 		return nil, exportedHold{}, chat.Refuse(chat.CodeConflict,
 			"the terms of legal hold %q were erased; set them again with `parley hold terms`", hold.Name)

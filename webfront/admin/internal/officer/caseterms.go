@@ -20,11 +20,9 @@ type caseTerms struct {
 }
 
 // compileCaseTerms reads the terms of an export or a legal hold. areStored says that a hold has them already.
-func (a *API) compileCaseTerms(
-	w http.ResponseWriter, r *http.Request, filter string, areStored bool,
-) (*caseTerms, error) {
+func (a *API) compileCaseTerms(r *http.Request, filter string, areStored bool) (*caseTerms, error) {
 	desk, search := a.Desk(), event.Query{Text: filter}
-	list, err := core.ReadTerms(w, &search, areStored)
+	list, err := core.ReadTerms(&search, areStored)
 	if err != nil {
 		return nil, err
 	}

@@ -149,7 +149,9 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		if err != nil {
 			return err
 		}
-		adviseFraming(w, &cmd.Info)
+		if err := checkFraming(a.Pool.State(), cmd); err != nil {
+			return err
+		}
 		a.warnOfMove(r.Context(), w, cmd)
 		if a.FeedOps.Locked != nil {
 			probe := locked.HoldProbe{OnlyRead: core.AsksWhatIf(r), Within: holdProbeWithin}
@@ -166,18 +168,19 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	}, change)
 }
 
-// framingAdvice is for a syslog feed whose framing nobody has chosen. A receiver that splits at line ends accepts octet
-// counting without an error and stores whole batches as one event, so the feed cannot notice the mistake.
-const framingAdvice = "no framing was chosen, so the feed uses octet-counting. Splunk, SC4S on ports 514 and 6514, " +
-	"Elastic's TCP input and syslog-ng's network() need --option framing=newline, or they merge records without an " +
-	"error. rsyslog and Graylog accept both. --option framing=octet-counting ends this warning " +
-	"('parley manual compliance/siem')"
-
-func adviseFraming(w http.ResponseWriter, info *event.FeedInfo) {
-	chosen := slices.ContainsFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "framing" })
-	if info.Adapter == feeds.SyslogAdapter && !chosen {
-		warnOnce(w, framingAdvice)
+// checkFraming refuses a syslog feed without a framing, unless it is stored so. A receiver that splits at line ends
+// accepts octet counting without an error and stores whole batches as one event, so the feed cannot notice a mistake.
+func checkFraming(s *chat.State, c *chat.SetFeed) error {
+	lacksFraming := func(info *event.FeedInfo) bool {
+		isFraming := func(o event.FeedOption) bool { return o.Name == "framing" }
+		return info.Adapter == feeds.SyslogAdapter && !slices.ContainsFunc(info.Options, isFraming)
 	}
+	if stored, _ := s.Feed(c.Feed); !lacksFraming(&c.Info) || stored.Configured() && lacksFraming(&stored.Info) {
+		return nil
+	}
+	return chat.Refuse(chat.CodeInvalid, "a syslog feed needs the option framing. Give framing=newline for Splunk, "+
+		"SC4S on ports 514 and 6514, Elastic's TCP input and syslog-ng's network(). rsyslog and Graylog also accept "+
+		"framing=octet-counting (`parley manual compliance/siem`)").InField("options")
 }
 
 func (a *API) warnOfMove(ctx context.Context, w http.ResponseWriter, c *chat.SetFeed) {

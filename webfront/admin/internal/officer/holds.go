@@ -149,6 +149,9 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)
+		if err := checkNewCustodians(s, &o, &next); err != nil {
+			return err
+		}
 		if cmd.Info.Conversations, err = a.Recipients().UnrecordedConversations(r.Context(), s, &next); err != nil {
 			return err
 		}
@@ -159,7 +162,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		core.AddWarnings(w, core.ForwardWarnings(s))
 		if asked.UserURI != nil {
 			notes, err := custodians.NotesOnEarlierGroups(s, a.Recipients().Memberships(r.Context(), s),
-				next.Authors(s.People()), event.Period{Since: cmd.Info.From, Until: cmd.Info.To})
+				*asked.UserURI, next.Authors(s.People()), event.Period{Since: cmd.Info.From, Until: cmd.Info.To})
 			if err != nil {
 				return err
 			}
@@ -170,8 +173,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			a.warnOfImports(r.Context(), w, s, &next)
 		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
-			core.WarnOfStrangers(w, s, next.Authors(s.People()))
-			a.lookUpReceived(r.Context(), w, name)
+			a.lookUpReceived(r.Context(), name)
 			return a.answerHold(r.Context(), w, name)
 		})
 	}
@@ -255,14 +257,31 @@ func (a *API) addFormerMembers(ctx context.Context, w http.ResponseWriter, s *ch
 // lookUpWithin is how long the answer to a change of a hold waits for what its custodians received.
 const lookUpWithin = 5 * time.Second
 
-// lookUpReceived resolves a hold, if it has rooms.
-func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, name string) {
+// lookUpReceived resolves a hold, if it has rooms. Until that succeeds, the hold keeps more, and shows as unresolved.
+func (a *API) lookUpReceived(ctx context.Context, name string) {
 	ctx, cancel := context.WithTimeout(ctx, lookUpWithin)
 	defer cancel()
-	if a.ResolveHold(ctx, name) != nil {
-		core.AddWarning(w, "the hold is set; it keeps all messages of its rooms and period until the pool has "+
-			"looked up what its custodians received")
+	_ = a.ResolveHold(ctx, name) // the leader tries again
+}
+
+// checkNewCustodians refuses an unconfirmed address that the pool does not know. If it is misspelt, the hold keeps
+// nothing of the person who was meant.
+func checkNewCustodians(s *chat.State, o *chat.Origin, next *holds.Hold) error {
+	var held []event.Principal
+	if stored, exists := s.Holds().Hold(next.Name); exists && !stored.Released {
+		held = stored.Authors(s.People())
 	}
+	var effects []string
+	for _, who := range next.Authors(s.People()) {
+		if core.IsStranger(s, who) && !slices.Contains(held, who) {
+			effects = append(effects, fmt.Sprintf("name the custodian %q, who has no account in this pool, and keep "+
+				"nothing of the person you mean if that is misspelt", who.Address()))
+		}
+	}
+	if !o.Unforced || len(effects) == 0 {
+		return nil
+	}
+	return chat.RefuseUnforced(o.By, effects)
 }
 
 // leftOutOfHold describes the earlier owners of the custodians' addresses whom a hold does not cover.
@@ -294,9 +313,6 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 		return err
 	}
 	core.WarnOfWideHolds(w, a.Pool.State())
-	if out.Messages > 0 {
-		w.Header().Add(adminapi.WarningHeader, "the counts ignore reviews: messages that an open one needs go later")
-	}
 	for done := 0; len(cmds) > 0; {
 		res, isNeeded, err := a.purgeUnlessInReview(r.Context(), o, cmds[0])
 		switch {

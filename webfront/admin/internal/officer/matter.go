@@ -53,7 +53,7 @@ func (a *API) setHoldTerms(w http.ResponseWriter, r *http.Request, o chat.Origin
 	}
 	cmd := &chatcmd.SetHoldTerms{Hold: a.holdName(r), Terms: strings.TrimSpace(*c.Terms)}
 	if cmd.Terms != "" {
-		terms, err := a.compileCaseTerms(w, r, *c.Terms, false)
+		terms, err := a.compileCaseTerms(r, *c.Terms, false)
 		if err != nil {
 			return objects.InField("terms", err)
 		}

@@ -43,6 +43,8 @@ func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *
 		}
 		if info.Operators {
 			restoreQuotes(w, &list)
+		} else {
+			restorePhrases(&list)
 		}
 		info.Terms = list.Lines
 	case c.Operators == nil: // the lines keep their meaning
@@ -52,7 +54,7 @@ func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *
 	if err != nil {
 		return err
 	}
-	if err := checkProximity(info, stored); err != nil {
+	if err := checkNoOperators(info, stored); err != nil {
 		return err
 	}
 	warnOfDoubtfulLines(w, info)
@@ -60,8 +62,8 @@ func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *
 	return nil
 }
 
-// checkProximity refuses a new line such as "bribe W/5 paid" in a policy without operators, where it would never match.
-func checkProximity(info *event.ContentPolicyInfo, stored []string) error {
+// checkNoOperators refuses a new line such as "bribe AND paid" in a policy without operators, where it would not match.
+func checkNoOperators(info *event.ContentPolicyInfo, stored []string) error {
 	if info.Operators {
 		return nil
 	}
@@ -71,12 +73,32 @@ func checkProximity(info *event.ContentPolicyInfo, stored []string) error {
 	}
 	terms, lines := lexicon.Clean(info.Terms)
 	for i, term := range terms {
-		if operator := words.FirstProximity(term); operator != "" && !isStored[term] && !strings.HasPrefix(term, "/") {
+		if isStored[term] || strings.HasPrefix(term, "/") || lexicon.IsException(term) {
+			continue
+		}
+		if operator := operatorIn(term); operator != "" {
 			return chat.Refuse(chat.CodeInvalid, "line %d: %s would be a part of a phrase, because the policy has no "+
-				"operators; add --operators and write NEAR/5, or put the phrase in quotes", lines[i], operator)
+				"operators; add --operators for AND, OR, NOT and NEAR/5, or put the phrase in quotes", lines[i], operator)
 		}
 	}
 	return nil
+}
+
+// operatorIn returns the first operator of a line that looks like a query, or "".
+func operatorIn(line string) string {
+	if proximity := words.FirstProximity(line); proximity != "" || !words.LooksLikeQuery(line) {
+		return proximity
+	}
+	return words.FirstOperator(line)
+}
+
+// restorePhrases is restoreQuotes for a policy without operators.
+func restorePhrases(list *termlist.List) {
+	for _, i := range list.Quoted {
+		if line := list.Lines[i]; !lexicon.IsException(line) && !strings.HasPrefix(line, "/") && operatorIn(line) != "" {
+			list.Lines[i] = `"` + line + `"`
+		}
+	}
 }
 
 func readTermsFile(w http.ResponseWriter, c *adminapi.ContentPolicyChange) (list termlist.List, err error) {

@@ -113,7 +113,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
 	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause")))}
-	v.Fail(core.ReadOperators(w, &q.Query))
+	v.Fail(core.ReadOperators(&q.Query))
 	v.Fail(core.CheckRange(0, q.After, d.State.Offset()))
 	if v.Err != nil {
 		return v.Err

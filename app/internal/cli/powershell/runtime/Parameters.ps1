@@ -110,7 +110,9 @@ function ConvertTo-Test($Request, [hashtable] $Values) {
     }
     if ($Request.Type -ne 'room') { return }
     # The server would find each word by itself, and so more rooms.
-    if ($filter.Contains('*')) { Write-Warning "* is no wildcard in this -Filter. Use {Name -like 'Sales*'}." }
+    if ($filter.Contains('*')) {
+        throw (New-Failure InvalidArgument "* is no wildcard in this -Filter. Use {Name -like 'Sales*'}.")
+    }
     $properties = if ($Values['SearchDescription']) { 'Name', 'Description' } else { 'Name' }
     @{ Properties = $properties; Operator = 'has'; Text = $filter }
 }

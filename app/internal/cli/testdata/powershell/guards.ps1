@@ -44,7 +44,7 @@ Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -like 'a*' -or Name
 Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -notmatch 'a' } }
 Fails NotSupported { Get-CsPersistentChatRoom -Filter { Name -clike 'L*' } }
 Fails NotSupported { Get-CsPersistentChatRoom -Filter { Members -ne 'sip:bob@contoso.test' } }
-Warns 'no wildcard' { Get-CsPersistentChatRoom -Filter 'Lob*' }
+Fails 'no wildcard' { Get-CsPersistentChatRoom -Filter 'Lob*' }
 Fails 'parley test message' { Test-CsPersistentChatMessage chat.test }
 
 # The global settings have their defaults already.
