@@ -194,7 +194,8 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
-	if err := core.CheckPlainWords(c.Filter, event.Match(objects.Lower(c.MatchClause)), filterHasNoOperators); err != nil {
+	asked := event.Match(objects.Lower(c.MatchClause))
+	if err := core.CheckPlainWords(c.Filter, asked, filterHasNoOperators); err != nil {
 		return err
 	}
 	if c.EndDate != "" && sel.Query.To == 0 { // what a time that is not set becomes in many programs

@@ -78,7 +78,8 @@ func checkNoOperators(info *event.ContentPolicyInfo, stored []string) error {
 		}
 		if operator := operatorIn(term); operator != "" {
 			return chat.Refuse(chat.CodeInvalid, "line %d: %s would be a part of a phrase, because the policy has no "+
-				"operators; add --operators for AND, OR, NOT and NEAR/5, or put the phrase in quotes", lines[i], operator)
+				"operators; add --operators for AND, OR, NOT and NEAR/5, or put the phrase in quotes",
+				lines[i], operator)
 		}
 	}
 	return nil
