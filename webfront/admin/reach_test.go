@@ -225,7 +225,7 @@ func TestNameThatAnEarlierGroupHadIsRefused(t *testing.T) {
 	f.pool.Advance(time.Hour)
 	want[any](f, 201, "POST", "/groups", `{"name":"Desk","members":{"add":["carol"]}}`)
 	const search, hold = "/messages/page?user_uri=group:Desk", `{"with_rooms":false,"user_uri":["group:Desk"%s]}`
-	present := "group:" + string(f.pool.State().Directory().GroupByName("Desk").ID)
+	present := string(f.pool.State().Directory().GroupByName("Desk").ID)
 	for _, step := range []struct {
 		method, path, body string
 		status             int
@@ -233,7 +233,7 @@ func TestNameThatAnEarlierGroupHadIsRefused(t *testing.T) {
 		{"GET", search, "", 400},
 		{"GET", search + "&user_uri=" + earlier, "", 200},
 		{"GET", fmt.Sprint(search, "&start_date=", f.pool.Now()), "", 200},
-		{"GET", "/messages/page?user_uri=" + present, "", 200},
+		{"GET", "/messages/page?user_uri=group:" + present, "", 200},
 		{"PUT", "/holds/H", fmt.Sprintf(hold, ""), 400},
 		{"PUT", "/holds/H", fmt.Sprintf(hold, `,"`+earlier+`"`), 200},
 	} {

@@ -116,7 +116,8 @@ func TestFileHasTheSameGroups(t *testing.T) {
 	for _, line := range []string{
 		"group Name=trading Unit= Members=[tia@x.test tom@x.test]",
 		"group Name=Deals$ Unit= Members=[cn=win,dc=x]",
-		"group Name=all Unit= Members=[uid=tia,dc=x CN=Deals$, DC=x cn=gone,dc=x cn=far,dc=y cn=kid,dc=child,dc=x]",
+		"group Name=all Unit= Members=[uid=tia,dc=x CN=Deals$, DC=x cn=gone,dc=x]",
+		noteMember + "in another domain: cn=far,dc=y",
 		"group Name=temps Unit=", // its members do not change
 		"group Name=listed Unit= Members=[uid=tia,dc=x]",
 		noteMemberURL + ": ldap:///dc=x??sub?(a=b)",

@@ -40,7 +40,9 @@ func NotesOnEarlierGroups(s *chat.State, read recipients.Memberships, typed []st
 				"and are left out: %d. To add them, also name %s"
 			note := fmt.Sprintf(fact, name, len(leftOut), earlier)
 			if !slices.ContainsFunc(typed, func(text string) bool { return strings.EqualFold(text, string(who)) }) {
-				return nil, chat.Refuse(chat.CodeInvalid, "%s. For the present group alone, write %s", note, who)
+				// The API would replace group:ID of a present group by its name.
+				return nil, chat.Refuse(chat.CodeInvalid, "%s. For the present group alone, write group:ID with "+
+					"the id %s", note, id)
 			}
 			notes = append(notes, note)
 		}
