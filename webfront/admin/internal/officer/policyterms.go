@@ -96,7 +96,8 @@ func operatorIn(line string) string {
 // restorePhrases is restoreQuotes for a policy without operators.
 func restorePhrases(list *termlist.List) {
 	for _, i := range list.Quoted {
-		if line := list.Lines[i]; !lexicon.IsException(line) && !strings.HasPrefix(line, "/") && operatorIn(line) != "" {
+		line := list.Lines[i]
+		if !lexicon.IsException(line) && !strings.HasPrefix(line, "/") && operatorIn(line) != "" {
 			list.Lines[i] = `"` + line + `"`
 		}
 	}
