@@ -48,7 +48,7 @@ func (a *API) bots(w http.ResponseWriter, r *http.Request) error {
 			PasswordSet: !directory.NoSecret(&u.Secret),
 		}
 		if token, found := newestBotToken(s, u.URI); found {
-			bot.Kind, bot.Since, bot.IssuedBy = "bot", token.Since.String(), core.IssuerOf(s, &token)
+			bot.Kind, bot.Since, bot.IssuedBy = "bot", token.Since.String(), a.core.IssuerOf(s, &token)
 			if !token.ForAllRooms() {
 				bot.Kind = "webhook"
 				bot.Room, _ = core.ViewerOf(r).Reference(s, token.ForRoom)

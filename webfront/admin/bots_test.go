@@ -62,12 +62,16 @@ func TestPreviewNamesTheBotTokensThatEndOrOutlastTheirIssuer(t *testing.T) {
 	f.do("POST", "/admin-tokens", `{"admin":"sip:bob@contoso.test","sha256":"`+hashOf(secret)+`"}`)
 	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"reader"}`, "Authorization", "Bearer "+secret)
 	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"alerts","room":"Lobby","webhook":true}`)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"prices","room":"Lobby","webhook":true}`)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots/prices/token", `{}`, "Authorization", "Bearer "+secret)
 	want[objects.User](f, 200, "PATCH", "/users/bob", `{"address":"robert"}`)
-	if all := want[[]adminapi.Bot](f, 200, "GET", "/bots", ""); all[1].IssuedBy != "sip:robert@contoso.test" {
-		t.Errorf("the bots are %+v", all)
+	for _, bot := range want[[]adminapi.Bot](f, 200, "GET", "/bots", "") {
+		if (bot.IssuedBy == "sip:robert@contoso.test") != (bot.Name != "alerts") {
+			t.Errorf("%s has the issuer %q", bot.Name, bot.IssuedBy)
+		}
 	}
 	for user, effect := range map[string]string{
-		"robert": `can still read and post with them: "reader@contoso.test".`,
+		"robert": `can still use them: "prices@contoso.test", "reader@contoso.test".`,
 		"alerts": `revokes the bot tokens and webhook URLs of "alerts@contoso.test";`,
 		"carol":  "",
 	} {

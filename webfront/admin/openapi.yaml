@@ -415,7 +415,7 @@ components:
         enabled:
           type: boolean
         issued_by:
-          description: who got its newest token, if that is for all rooms
+          description: the administrator who got its newest token
           type: string
         kind:
           description: 'bot: its newest token is for all rooms; webhook: for one; empty: none'
@@ -1021,7 +1021,7 @@ components:
           description: among the sign-ins of the user
           type: string
         issued_by:
-          description: the administrator who got it, if it is for all rooms
+          description: the administrator who got it
           type: string
         room:
           description: 'name; empty: the room was removed'

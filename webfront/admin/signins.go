@@ -305,7 +305,7 @@ func (a *API) botTokens(w http.ResponseWriter, r *http.Request) error {
 		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
 		if !x.Expired(now) && objects.HasWords(filter, string(x.User)+"\n"+room) {
 			out = append(out, adminapi.BotToken{User: x.User, ID: string(x.SignIn), Room: room, RoomID: roomID,
-				Since: x.Since.String(), Address: x.Address, Client: x.Client, IssuedBy: core.IssuerOf(s, &x)})
+				Since: x.Since.String(), Address: x.Address, Client: x.Client, IssuedBy: a.core.IssuerOf(s, &x)})
 		}
 	}
 	from, to, err := core.PageOf(w, r, len(out))

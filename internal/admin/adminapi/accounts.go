@@ -160,7 +160,7 @@ type BotToken struct {
 	Address string          `json:"address" doc:"of the client that asked for it"`
 	Client  string          `json:"client" doc:"its user agent"`
 
-	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"the administrator who got it, if it is for all rooms"`
+	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"the administrator who got it"`
 }
 
 // Condition is one of the conditions for entering a room, or the result of all.

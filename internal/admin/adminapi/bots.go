@@ -13,7 +13,7 @@ type Bot struct {
 
 	PasswordSet bool `json:"password_set" doc:"then only the password gets it a token"`
 
-	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"who got its newest token, if that is for all rooms"`
+	IssuedBy event.Principal `json:"issued_by,omitempty" doc:"the administrator who got its newest token"`
 }
 
 // NewBot is the request for a bot or an incoming webhook.

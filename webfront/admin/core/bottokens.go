@@ -9,17 +9,23 @@ import (
 	"parley/projections/chat"
 )
 
-// IssuerOf returns the present name of the administrator who got a bot's token. It is empty for a webhook, and for a
+// IssuerOf returns the present name of the administrator who got a bot's token or a webhook's URL. It is empty for a
 // token that an account got with its password.
-func IssuerOf(s *chat.State, token *chat.SignedIn) event.Principal {
-	if owner, hadAccount := s.People().At(token.IssuedBy, token.Since); hadAccount {
+func (a *Server) IssuerOf(s *chat.State, token *chat.SignedIn) event.Principal {
+	issuer := token.IssuedBy
+	if token.OnlyPosts() { // the state does not keep the issuer of a webhook
+		if issued, err := a.Log.Read(token.Offset, 1); err == nil && len(issued) > 0 {
+			issuer = issued[0].By
+		}
+	}
+	if owner, hadAccount := s.People().At(issuer, token.Since); hadAccount {
 		return s.People().Name(owner.ID)
 	}
-	return token.IssuedBy
+	return issuer
 }
 
 // botTokenEffects says which bot tokens end when a change shuts accounts out, and which of them those people keep.
-func botTokenEffects(before, after *chat.State) (effects []string) {
+func (a *Server) botTokenEffects(before, after *chat.State) (effects []string) {
 	isShutOut := func(user event.Principal) bool { return before.Enabled(user) && !after.Enabled(user) }
 	var ended, kept []string
 	for token := range before.BotTokens() {
@@ -28,12 +34,8 @@ func botTokenEffects(before, after *chat.State) (effects []string) {
 		case !stillExists: // that a removed account loses its tokens surprises nobody
 		case isShutOut(token.User):
 			ended = append(ended, token.User.Address())
-		case token.IssuedBy != "":
-			issuer := IssuerOf(before, &token)
-			isRenamed := after.Enabled(IssuerOf(after, &token))
-			if isShutOut(issuer) && !isRenamed {
-				kept = append(kept, token.User.Address())
-			}
+		case isShutOut(a.IssuerOf(before, &token)) && !after.Enabled(a.IssuerOf(after, &token)): // or it is a rename
+			kept = append(kept, token.User.Address())
 		}
 	}
 	if len(ended) > 0 {
@@ -41,8 +43,8 @@ func botTokenEffects(before, after *chat.State) (effects []string) {
 			"; allowing chat again does not restore them")
 	}
 	if len(kept) > 0 {
-		effects = append(effects, "somebody who loses access has issued the tokens of these bots, and can still "+
-			"read and post with them: "+firstAddresses(kept)+". Replace the tokens with `parley bot token`")
+		effects = append(effects, "somebody who loses access has issued the tokens of these bots and webhooks, "+
+			"and can still use them: "+firstAddresses(kept)+". Replace the tokens with `parley bot token`")
 	}
 	return effects
 }

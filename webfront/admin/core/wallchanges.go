@@ -44,7 +44,7 @@ func (a *Server) compareAccess(
 	forGuests := apart.GuestWarnings(before, after, viewer)
 	var forBots []string
 	if out.Losing != nil {
-		forBots = botTokenEffects(before, after)
+		forBots = a.botTokenEffects(before, after)
 	}
 	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests,
 		a.endedAccess(before, after), forBots)

@@ -4,14 +4,15 @@ import { el, fill } from "../client/base/dom.js";
 import { allowed } from "./described.js";
 import { form, formDialog } from "./form.js";
 import { reload, remember } from "./links.js";
-import { action, badge, card, heading, link, paged, person, plain, secret, table, when } from "./parts.js";
+import { action, badge, banner, card, heading, link, paged, person, plain, secret, table, when } from "./parts.js";
 import { change, confirm } from "./preview.js";
 import { at, get, may, Problem, send, some } from "./request.js";
 import { finish } from "./resource.js";
 import { revoke } from "./tokens.js";
 
 /**
- * @typedef {{user: string, name: string, kind: string, room: string, enabled: boolean, password_set: boolean}} Bot
+ * @typedef {{user: string, name: string, kind: string, room: string, enabled: boolean, password_set: boolean,
+ *   issued_by?: string}} Bot
  * @typedef {import("./parts.js").Column} Column
  */
 
@@ -140,9 +141,22 @@ function botTable(all) {
   const columns = [
     { title: "Name", cell: (bot) => link(nameOf(bot), ["users", plain(bot.user)]) },
     { title: "Kind", cell: kindOf },
+    { title: "Issued by", cell: (bot) => bot.issued_by && person(bot.issued_by) },
     ...(may("user.change") ? [{ title: "", cell: actionsFor }] : []),
   ];
   return table("Bots and webhooks", columns, all, "There are no bots or webhooks yet.");
+}
+
+/**
+ * issuerNotice says on the page of a bot account who has got its secret.
+ * @param {string} user @param {AbortSignal} signal
+ */
+export async function issuerNotice(user, signal) {
+  /** @type {Bot[]} */
+  const all = await get("/bots", {}, signal);
+  const issuer = all.find((bot) => bot.user === user)?.issued_by;
+  const text = issuer && el("span", {}, "The token of this bot was issued by ", person(issuer), ".");
+  return text && banner("", text, link("Bots and webhooks", ["bot-tokens"]));
 }
 
 /** @param {{room: string, room_id: string}} token */

@@ -48,7 +48,7 @@ import { get, may, Problem, some } from "./request.js";
  * @property {Record<string, string | null>} [labels] of the other properties; null hides one
  * @property {(o: any) => boolean} [readonly] the user may not change or remove this one, although others
  * @property {(o: any) => Child} [summary] below the name
- * @property {(o: any) => Child[]} [notices] above the form
+ * @property {(o: any, signal: AbortSignal) => Child[]} [notices] above the form
  * @property {(o: any, signal: AbortSignal) => Child[]} [cards] the first three stand beside the form, the others below it
  * @property {(o: any) => Child[]} [actions]
  * @property {() => Child[]} [listActions] above the list
@@ -255,7 +255,7 @@ export function resource(page, r) {
       main,
       el("a", { class: "back", href: href([page.path]) }, icon("back"), "All " + page.title.toLowerCase()),
       heading(r.name(o), r.summary?.(o), ...offered(page.path, o), ...(r.actions?.(o) ?? []), removal),
-      ...(r.notices?.(o) ?? []),
+      ...(r.notices?.(o, signal) ?? []),
       el(
         "div",
         { class: "columns" },

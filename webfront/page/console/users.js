@@ -2,6 +2,7 @@
 
 import { el } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
+import { issuerNotice } from "./bots.js";
 import { allowed } from "./described.js";
 import { factorsOfUser } from "./factors.js";
 import { addInvitations, fateOf, invitationBadge } from "./invitations.js";
@@ -411,7 +412,8 @@ const accounts = resource(
     },
     readonly: (u) => !mayChange(u),
     summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
-    notices: (u) => [
+    notices: (u, signal) => [
+      u.bot_account && later(issuerNotice(u.user, signal)),
       u.guest_until && guestBanner(u),
       u.groups_waiting &&
         banner(

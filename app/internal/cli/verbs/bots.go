@@ -20,6 +20,7 @@ func bots() []Verb {
 			Method: http.MethodGet, Path: "/bots", Right: roles.UserRead,
 			Columns: []Column{
 				{"USER", "user"}, {"NAME", "name"}, {"KIND", "kind"}, {"ROOM", "room"}, {"SINCE", "since"},
+				{"ISSUED-BY", "issued_by"},
 			}},
 		{Words: "bot token", Arg: One, ArgWord: "NAME", ArgFlag: "identity",
 			Short:  "Replace the token of a bot or an incoming webhook",
