@@ -6,7 +6,7 @@ import (
 	"parley/internal/testutil/suite"
 )
 
-// An officer has files queued. Then the supervised group is removed, and each page names the gap.
+// An officer has files queued. Then only an empty group is supervised, and each page names the gap.
 func TestBlindSpotsInTheConsole(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -30,17 +30,17 @@ func TestBlindSpotsInTheConsole(t *testing.T) {
 	b.find(`//main[contains(., "Has a file")][contains(., "fees.txt")]`)
 
 	p.setContentPolicy(t, "Returns", "flag", "guarantee*", warningNotice)
-	p.verb(t, "content-policy", "set", "Returns", "--user", "group:Floor")
-	p.verb(t, "supervision", "set", "Desk", "--user", "group:Floor")
+	p.verb(t, "content-policy", "set", "Returns", "--user", "group:Floor", "--force")
+	p.verb(t, "supervision", "set", "Desk", "--user", "group:Floor", "--force")
 	p.verb(t, "wall", "new", "Deals", "--between", "domain:a.test", "--and", "domain:b.test")
-	for _, page := range []struct{ path, title, command string }{
-		{"supervisions/supervision/Desk", "Desk", "supervision set"},
-		{"content-policies/policy/Returns", "Returns", "content-policy set"},
-		{"walls/wall/Deals", "Deals", "wall rm"},
-		{"compliance", "Compliance overview", "content-policy set"},
-		{"overview", "Overview", "content-policy set"},
+	for _, page := range []struct{ path, title, gap string }{
+		{"supervisions/supervision/Desk", "Desk", "covers nobody"},
+		{"content-policies/policy/Returns", "Returns", "covers nobody"},
+		{"walls/wall/Deals", "Deals", "keeps nobody apart"},
+		{"compliance", "Compliance overview", "covers nobody"},
+		{"overview", "Overview", "covers nobody"},
 	} {
 		b.visit("#/" + page.path)
-		b.find(`//main[.//h1[.="` + page.title + `"]][contains(., "parley ` + page.command + `")]`)
+		b.find(`//main[.//h1[.="` + page.title + `"]]//p[contains(., "` + page.gap + `")][not(contains(., "parley "))]`)
 	}
 }

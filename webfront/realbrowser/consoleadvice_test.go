@@ -61,7 +61,9 @@ func warningsOfAChange(t *testing.T, p *place, b *browser) {
 
 func botsOfALeaver(t *testing.T, p *place, b *browser) {
 	p.verb(t, "category", "new", "Markets", "--allowed-members-add", "bob,carol")
-	p.verb(t, "room", "new", "Desk", "--category", "Markets", "--managers-add", "bob")
+	for _, room := range []string{"Desk", "Bonds", "Rates"} {
+		p.verb(t, "room", "new", room, "--category", "Markets", "--managers-add", "bob")
+	}
 	b.visit("#/bot-tokens")
 	b.click(`//button[.="New bot or webhook"]`)
 	b.enter(labelled("//dialog", "Room"), "Desk")
@@ -71,6 +73,8 @@ func botsOfALeaver(t *testing.T, p *place, b *browser) {
 	b.answer("Close")
 	b.find(`//table//tr[td="Prices"][td="Webhook for Desk"]`)
 	b.find(`//table[@aria-label="Bot tokens"][count(.//tr[contains(., "prices@")]) = 1]`)
+	b.click(`//table//a[.="Prices"]`)
+	b.find(`//main//p[.="The token of this bot was issued by olivia@contoso.test."]`)
 
 	b.visit("#/users/bob")
 	b.click(labelled(settingsCard, "Enabled"))
@@ -87,6 +91,19 @@ func botsOfALeaver(t *testing.T, p *place, b *browser) {
 	b.find(`//dialog//*[@role="alert"][contains(., "bob@contoso.test is disabled")]`)
 	b.enter(labelled("//dialog", "New manager"), consoleAll+"carol"+enterKey)
 	b.find(`//*[@role="status"][.="The room has a manager again."]`)
+
+	b.visit("#/rooms?manager=bob")
+	b.click(`//button[.="Take over rooms…"]`)
+	b.find(`//dialog[.//label="Bonds"][.//label="Rates"][not(.//label="Desk")][not(.//label="Lobby")]`)
+	b.expectReadable("take-over")
+	b.enter(labelled("//dialog", "New manager"), "dave"+enterKey)
+	b.find(`//dialog[contains(., "Taken over: 0 rooms.")]//tr[td="Rates"][contains(., "does not allow")]`)
+	b.expectReadable("take-over-refused")
+	b.answer("Close")
+	b.click(`//button[.="Take over rooms…"]`)
+	b.click(labelled("//dialog", "Rates"))
+	b.enter(labelled("//dialog", "New manager"), "carol"+enterKey)
+	b.find(`//table[.//tr[td="Bonds"][contains(., "Carol")]]//tr[td="Rates"][contains(., "No manager")]`)
 }
 
 func guestsWhoEndOrAreBanned(t *testing.T, p *place, b *browser) {
@@ -102,4 +119,12 @@ func guestsWhoEndOrAreBanned(t *testing.T, p *place, b *browser) {
 	p.verb(t, "policy", "grant", "gina@acme.test", "--policy", "banned", "--force")
 	b.visit("#/users/gina@acme.test")
 	b.find(`//main[contains(., "Kept out by a policy")][contains(., "The access ends on")]`)
+
+	p.verb(t, "group", "new", "Feeds", "--members-add", "prices")
+	b.visit("#/policies/user:banned")
+	b.click(`//button[.="Grant to groups or units"]`)
+	b.enter(labelled("//dialog", "Groups"), "Feeds"+enterKey+enterKey)
+	b.find(`//dialog//p[contains(., "revokes the bot tokens and webhook URLs")][contains(., "prices@")]`)
+	b.expectReadable("ban-of-a-webhook")
+	b.answer("Cancel")
 }

@@ -55,6 +55,19 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 	alice.inspect("invitations-of-guests")
 	alice.answer("Close")
 
+	alice.run(nil, `const { fetch } = window, refusal = { code: "needs_force", effects: ["lower a hold"] };
+		window.fetch = (url, options) => url.endsWith("/invitations?what_if=false") && options.body.includes("held@")
+			? Promise.resolve(Response.json(refusal, { status: 409 })) : fetch(url, options)`)
+	alice.click(`//nav//button[.="Invite people"]`)
+	alice.enter(fieldNamed("Mail addresses"), "held@example.com")
+	invite("held@example.com")
+	alice.click(`//dialog[contains(., "It would lower a hold.")]//button[.="Cancel"]`)
+	alice.find(`//dialog//*[@role="alert"][.="Nobody was invited."]`)
+	invite("held@example.com")
+	alice.answer("Invite them")
+	expectRow("held@example.com", "The invitation is sent.")
+	alice.answer("Close")
+
 	alice.click(`//nav//button[.="Invite people"]`) // last, because this answer makes all other mails wait
 	alice.enter(fieldNamed("Mail addresses"), "later@example.com")
 	invite("later@example.com")
@@ -65,8 +78,10 @@ func TestInviteDialogSaysWhatBecameOfEachMail(t *testing.T) {
 		alice.find(`//table//tr[contains(., "` + address + `")][contains(., "Invitation ` + state + `")]`)
 	}
 	alice.inspect("console-invitations")
+	alice.expectReadable("console-invitations")
 	alice.visit("#/users")
 	alice.find(`//table//tr[contains(., "later@")][contains(., "Invitation waits")]`)
+	alice.expectReadable("console-users")
 	alice.click(`//table//tr[contains(., "later@")]//a`)
 	alice.find(`//main[contains(., "The invitation to later@example.com waits for the mail server.")]`)
 }

@@ -2,6 +2,7 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { crossingsThatWait, waitingCrossings } from "./crossings.js";
+import { labelOf } from "./described.js";
 import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
 import { href, reload } from "./links.js";
@@ -35,7 +36,9 @@ second.waits = async (problem) => {
     el(
       "p",
       {},
-      problem.message.replace(/takes effect(?= under )/u, "can be approved").replace(/Keep the link .*/u, ""),
+      problem.message
+        .replace(/takes effect(?= under )/u, "can be approved")
+        .replace(/Keep the link .*|\badmin:(?=\w)/gu, ""),
     ),
     secret &&
       el("p", {}, "Keep this link. It works after the approval, and is shown only now: ", el("code", {}, secret)),
@@ -45,24 +48,36 @@ second.waits = async (problem) => {
   }
 };
 
-/** @param {any} foreseen the events of an approval, because a change may do more than what needs one */
+/** @param {object} record an event, or a part of one @returns {[string, string][]} its fields for a reader */
+const fieldsOf = (record) =>
+  Object.entries(record)
+    .filter(([name]) => !/offset|revision/u.test(name))
+    .map(([name, value]) => [labelOf(name), name === "kind" ? labelOf(String(value)) : inWords(value)]);
+
+/** @param {any} value of a field of an event @returns {string} */
+function inWords(value) {
+  if (Array.isArray(value)) {
+    return value.map(inWords).join(", ");
+  }
+  if (value instanceof Object) {
+    const filled = fieldsOf(value).filter(([, text]) => text);
+    return filled.map(([label, text]) => `${label}: ${text}`).join("; ");
+  }
+  if (typeof value === "boolean") {
+    return value ? "Yes" : "No";
+  }
+  return called(String(value ?? ""));
+}
+
+/** @param {{events: {kind: string}[]}} foreseen an approval, because a change may do more than what needs one */
 const everything = ({ events }) =>
   el(
     "details",
     {},
     el("summary", {}, "All that the audit log will record of the change"),
     ...events
-      .filter((/** @type {any} */ e) => !/^(?:approval_|texts_erased|reason_given|parted)/u.test(e.kind))
-      .map((/** @type {any} */ e) =>
-        facts(
-          Object.entries(e)
-            .filter(([name]) => !/offset|revision/u.test(name))
-            .map(([name, v]) => [
-              name.replaceAll("_", " "),
-              el("bdi", {}, typeof v === "string" ? v : JSON.stringify(v)),
-            ]),
-        ),
-      ),
+      .filter((e) => !/^(?:approval_|texts_erased|reason_given|parted)/u.test(e.kind))
+      .map((e) => facts(fieldsOf(e).map(([label, text]) => [label, text && el("bdi", {}, text)]))),
   );
 
 /** @param {any} foreseen what an approval would do */

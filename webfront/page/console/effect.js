@@ -56,7 +56,8 @@ export function effectView(effect) {
     ...releases,
     ...(effect.erased > 0 ? [amount("erased", "Erased")] : []),
   ];
-  const who = (/** @type {PersonEffect} */ p) => el("div", {}, el("bdi", {}, p.name), el("small", {}, plain(p.user)));
+  const who = (/** @type {PersonEffect} */ p) =>
+    el("div", {}, el("bdi", {}, p.name), " ", el("small", {}, plain(p.user)));
   const personColumns = [{ title: "Who loses coverage", cell: who }, ...releases];
   const sums = headline(effect);
   return el(

@@ -8,7 +8,7 @@ import { downloadLink, outcomeArea } from "./downloads.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, table } from "./parts.js";
-import { prose } from "./prose.js";
+import { forOperators } from "./prose.js";
 import { purpose, purposeField } from "./purpose.js";
 import { reason } from "./removal.js";
 import { at, get, may, send, sentence } from "./request.js";
@@ -58,11 +58,8 @@ const isArchive = (f) => f.adapter !== "syslog";
 /** @param {any} f a feed @returns {string[]} */
 const faults = (f) => [f.last_error, f.files_error, f.refused, f.holds_error].filter(Boolean);
 
-/** @param {string} fault many can be repaired only with a command, which stays at hand */
-function faultView(fault) {
-  const commands = el("details", {}, el("summary", {}, "For whoever runs the servers"), el("p", {}, ...prose(fault)));
-  return [banner("bad", sentence(fault)), ...(/`| --[a-z]/u.test(fault) ? [commands] : [])];
-}
+/** @param {string} fault */
+const faultView = (fault) => [banner("bad", sentence(fault)), forOperators(fault)];
 
 /** @param {any} f a feed */
 function stateBadge(f) {

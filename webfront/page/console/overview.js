@@ -10,7 +10,7 @@ import { feedTable } from "./feeds.js";
 import { jobList } from "./jobs.js";
 import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
-import { prose } from "./prose.js";
+import { forOperators, prose } from "./prose.js";
 import { get, may, sentence } from "./request.js";
 
 const every = 10_000; // milliseconds
@@ -195,13 +195,6 @@ const checkPages = {
   review: { title: "Review", page: "review", right: "review.decide" },
 };
 
-/**
- * withoutBarrierCommands removes the last sentence of a finding if it names commands for which the page of the barrier
- * has buttons.
- * @param {string} text
- */
-export const withoutBarrierCommands = (text) => text.replace(/\. [^."]*`parley wall [^."]*$/u, ".");
-
 /** @param {any} f a finding @returns the page on which the user can mend it, or null */
 function pageOf(f) {
   const target = checkPages[f.check];
@@ -212,12 +205,7 @@ function pageOf(f) {
 const titleOf = (f) => (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
 
 /** @param {any} f a finding */
-function textOf(f) {
-  if (f.advice && pageOf(f)) {
-    return [sentence(f.text)];
-  }
-  return prose(f.check === "walls" ? withoutBarrierCommands(f.text) : f.text);
-}
+const textOf = (f) => prose(sentence(f.text));
 
 /** @param {string} section of the page Troubleshooting */
 const troubleshooting = (section) =>
@@ -261,6 +249,7 @@ function finding(f) {
       { class: "grow" },
       el("strong", {}, titleOf(f)),
       el("p", {}, ...textOf(f), " ", helpFor(f)),
+      !target && forOperators(f.text),
       items.length > 0 && el("small", {}, "As a result:"),
       items.length > 0 && el("ul", { class: "consequences" }, ...items),
     ),
@@ -339,6 +328,17 @@ function upkeep([last, machines, directories]) {
   ]);
 }
 
+/**
+ * keepOpen opens those details of new parts that the user has opened in the old ones.
+ * @param {Element} view with the old parts @param {Element[]} parts
+ */
+function keepOpen(view, parts) {
+  const nameOf = (/** @type {Element} */ details) => details.closest("li")?.querySelector("strong")?.textContent;
+  const opened = [...view.querySelectorAll("details[open]")].map(nameOf);
+  const all = parts.flatMap((part) => [part, ...part.querySelectorAll("details")]).filter((e) => e.matches("details"));
+  all.forEach((details) => details.toggleAttribute("open", opened.includes(nameOf(details))));
+}
+
 /** @type {import("./frame.js").Page} */
 export const overview = {
   path: "overview",
@@ -356,13 +356,12 @@ export const overview = {
       const view = el("div", { class: "stack" });
       const again = async () => {
         if (!document.hidden || view.childElementCount === 0) {
-          const open = view.querySelector("details")?.open;
           const parts = [
             await load()
               .then(draw)
               .catch((e) => failure(e, draw === state)),
           ].flat();
-          parts.forEach((p) => p.matches("details") && p.toggleAttribute("open", Boolean(open)));
+          keepOpen(view, parts);
           renew(view, ...parts);
         }
         setTimeout(() => signal.aborted || again(), every);

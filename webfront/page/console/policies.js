@@ -143,7 +143,7 @@ export const policies = resource(
     fresh: {
       identity: {
         label: "Name",
-        help: "You grant it to people, groups or units afterwards. For a whole pool: site:NAME or pool:DOMAIN.",
+        help: "It is stored in lower case. You grant it to people, groups or units afterwards.",
         required: true,
       },
       ...rule,

@@ -195,6 +195,9 @@ export function previewWarnings(foreseen) {
  */
 export const coverageNotes = (foreseen) => [...previewWarnings(foreseen), effectView(foreseen.effect) ?? []].flat();
 
+export const approvalNote = () =>
+  banner("", "It needs a second administrator. Nothing is changed until one approves it.");
+
 /**
  * change sends a request after it has tried it with what_if, and after the user has agreed to any harm.
  * @param {object} request
@@ -217,7 +220,7 @@ export async function change({ method, path, body, query, title, verb, always, n
   );
   harm.push(...(describe ? previewWarnings(foreseen) : coverageNotes(foreseen)));
   if (foreseen.needs_approval) {
-    harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));
+    harm.push(approvalNote());
     verb = "Ask for approval";
   }
   if (reason || foreseen.needs_approval) {

@@ -1,6 +1,7 @@
 // Texts of the server, which are written for a terminal, as parts of a page.
 
 import { el } from "../client/base/dom.js";
+import { withoutCommands } from "./terminal.js";
 
 /** @typedef {import("../client/base/dom.js").Child} Child */
 
@@ -21,4 +22,15 @@ function withManualLinks(text) {
 export function prose(text) {
   const capitalised = text.replace(/^(?!parley )[a-z](?=[a-z]*[ :,])/u, (first) => first.toUpperCase());
   return capitalised.split(/`([^`]+)`/u).flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
+}
+
+/**
+ * forOperators keeps the whole text of a fault at hand, because many can be repaired only with a command.
+ * @param {string} text @returns {Element | null} null if its sentence omits nothing
+ */
+export function forOperators(text) {
+  if (withoutCommands(text) === text) {
+    return null;
+  }
+  return el("details", {}, el("summary", {}, "For whoever runs the servers"), el("p", {}, ...prose(text)));
 }

@@ -16,7 +16,7 @@ import { withoutCommands } from "./terminal.js";
 /** @param {string} detail a text of the server @returns a sentence, without what is for the command line */
 export function sentence(detail) {
   const text = withoutCommands(detail).replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
-  const capitalised = /^\S*[@_]/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  const capitalised = /^\S*(?:[@_]|\.\w)/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
   return /[.!?]$/u.test(text) ? capitalised : capitalised + ".";
 }
 

@@ -1,12 +1,11 @@
 // Categories and rooms.
 
 import { el } from "../client/base/dom.js";
-import { formDialog } from "./form.js";
-import { action, badge, banner, bytes, card, count, link, number, paged, plain } from "./parts.js";
-import { change } from "./preview.js";
-import { at, get, may, Problem, self, send, some } from "./request.js";
-import { finish, resource, whoList } from "./resource.js";
+import { action, badge, banner, bytes, card, count, link, number, paged } from "./parts.js";
+import { at, get, may, some } from "./request.js";
+import { resource, whoList } from "./resource.js";
 import { expired, minimumRetention, promised } from "./retention.js";
+import { takeOver, takeOverListed } from "./takeover.js";
 import { why } from "./why.js";
 
 /** @param {string} label @param {string} help @returns {Partial<import("./fields.js").Field>} */
@@ -124,37 +123,6 @@ const marks = (r) =>
     r.frozen && badge("Frozen", "bad"),
   );
 
-/** @param {any} r */
-async function takeOver(r) {
-  /** @type {import("./fields.js").Field[]} */
-  const fields = [
-    { name: "manager", label: "New manager", suggest: "users", required: true },
-    {
-      name: "member",
-      label: "Also a member",
-      kind: "switch",
-      help: "A manager who is no member cannot read a private or secret room.",
-    },
-  ];
-  const path = at`/rooms/${r.id}`;
-  const run = async (/** @type {Record<string, any>} */ { manager, member }) => {
-    const account = await get(at`/users/${manager}`);
-    if (!account.may_chat) {
-      const detail = `${plain(account.user)} is disabled or kept out by a policy, and so cannot manage a room`;
-      throw new Problem({ detail, field: "manager" });
-    }
-    const body = { managers: { add: [manager] }, ...(member && { members: { add: [manager] } }) };
-    return change({ method: "PATCH", path, body, title: "Take over?", verb: "Take over" });
-  };
-  const mayBeManager = await send("PATCH", path, { managers: { add: [self.admin] } }, { what_if: true }).then(
-    () => true,
-    () => false,
-  );
-  const values = { manager: mayBeManager ? plain(self.admin) : "" };
-  const room = await formDialog("Take over " + r.name, { fields, values, submit: "Take over", run });
-  finish(room, room?.managed ? "The room has a manager again." : "Saved, but still nobody can manage the room.");
-}
-
 /** @param {string} yes @param {string} no @returns {Partial<import("./fields.js").Field>} */
 const either = (yes, no) => ({
   kind: "choice",
@@ -184,6 +152,7 @@ export const rooms = resource(
     ],
     context: (r) => ({ room: () => ({ room: r.id }) }),
     listed: { direct: "false" },
+    listActions: () => [may("room.change") && action("Take over rooms…", takeOverListed)],
     filters: {
       filter: { label: "Find", help: "", placeholder: "Name" },
       category: { help: "", suggest: "categories" },

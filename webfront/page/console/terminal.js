@@ -15,6 +15,8 @@ const endOfClause = /(?<=[.;]) |(?<=:) (?=(?:run|see|use|add|raise|leave out) |`
 function withoutAdvice(text) {
   const [fact, ...further] = text
     .replace(/ \((?:rule \w+|newest offsets: [\d,]+|[^()]*(?:`parley |--[a-z])[^()]*)\)| in revision \d+/gu, "")
+    .replace(/(?<=cannot deliver) events \d+ to \d+ with the adapter [\w-]+/gu, "")
+    .replace(/(?<= )(\/\S+): [a-z]+ \1\S*(?=: )/gu, "$1") // a system call repeats its path
     .replace(/since revision \d+, which you have read/u, "meanwhile")
     .replace(/, as in --\S+ \S+|; an administrator can change that with `.*/gu, "")
     .replace(/with `parley [^`]*`, or (?=under )/u, "")

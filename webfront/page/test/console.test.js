@@ -8,10 +8,10 @@ import { defaultsOf, fieldsOf, learn, spelledOut } from "../console/described.js
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
-import { causes, verdict, withoutBarrierCommands } from "../console/overview.js";
+import { causes, verdict } from "../console/overview.js";
 import { literal } from "../console/parts.js";
 import { selectors } from "../console/removal.js";
-import { address, at, Problem, warningsIn } from "../console/request.js";
+import { address, at, Problem, sentence, warningsIn } from "../console/request.js";
 
 test("a removal sends only the fields that are filled in", () => {
   assert.deepEqual(selectors({ filter: "", user_uri: [], start_date: "", end_date: "" }), {});
@@ -197,9 +197,9 @@ test("a node that may be cut off does not claim that nobody can chat", () => {
 });
 
 test("a finding about a barrier leaves its commands to the buttons", () => {
-  const frozen = 'information barrier "A. B" has frozen rooms: "Lobby".';
-  assert.equal(withoutBarrierCommands(frozen + " Give each to a side with `parley wall choose`"), frozen);
-  assert.equal(withoutBarrierCommands(frozen + " Take each out of A or B"), frozen + " Take each out of A or B");
+  const frozen = 'Information barrier "A. B" has frozen rooms: "Lobby".';
+  assert.equal(sentence(frozen + " Give each to a side with `parley wall choose`"), frozen + " Give each to a side.");
+  assert.equal(sentence(frozen + " Take each out of A or B"), frozen + " Take each out of A or B.");
 });
 
 test("names that proxies rewrite are sent in the query", () => {

@@ -73,6 +73,11 @@ test("a text of the server keeps its facts and names, and loses what is for a te
     ["cannot save: a directory needs --url and --bind-dn", "Cannot save: a directory needs url and bind dn."],
     ["it needs 0.8; run `parley pool upgrade finish`", "It needs 0.8; run “parley pool upgrade finish”."],
     ["deletion is paused; `parley pool resume --what-if` says why", "Deletion is paused."],
+    [
+      "cannot deliver events 5 to 7 with the adapter csv: cannot look into /a/b: stat /a/b/.c: not a directory",
+      "Cannot deliver: cannot look into /a/b: not a directory.",
+    ],
+    ["scrub.every: it is off", "scrub.every: it is off."],
     ['release "x" in revision 863', 'Release "x".'],
     ["kept searches: 2 (newest offsets: 7,9). They go later", "Kept searches: 2. They go later."],
     [

@@ -662,6 +662,8 @@ export const words = {
   "They can read these rooms ({0}), including earlier messages: {1}.": "يمكنهم قراءة هذه الغرف ({0})، بما فيها الرسائل السابقة: {1}.",
   "Invite people of another domain?": "هل تريد دعوة أشخاص من نطاق آخر؟",
   "Invite them": "دعوتهم",
+  "Invite them, although this lowers compliance coverage?": "هل تريد دعوتهم رغم أن ذلك يقلّل تغطية الامتثال؟",
+  "Nobody was invited.": "لم تتم دعوة أحد.",
   "One person a line, or a list from Outlook or a spreadsheet. Each gets an invitation by mail.": "شخص واحد في كل سطر، أو قائمة من Outlook أو من جدول بيانات. يتلقى كل شخص دعوة بالبريد.",
   "Help": "المساعدة",
   "If this account exists and has a mail address, a mail is on its way.": "إذا كان هذا الحساب موجودًا وله عنوان بريد، فهناك رسالة في الطريق.",

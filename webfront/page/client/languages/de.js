@@ -662,6 +662,8 @@ export const words = {
   "They can read these rooms ({0}), including earlier messages: {1}.": "Sie können diese Räume ({0}) lesen, auch frühere Nachrichten: {1}.",
   "Invite people of another domain?": "Personen einer anderen Domain einladen?",
   "Invite them": "Trotzdem einladen",
+  "Invite them, although this lowers compliance coverage?": "Einladen, obwohl das die Compliance-Abdeckung verringert?",
+  "Nobody was invited.": "Niemand wurde eingeladen.",
   "One person a line, or a list from Outlook or a spreadsheet. Each gets an invitation by mail.": "Eine Person pro Zeile, oder eine Liste aus Outlook oder einer Tabelle. Jede erhält eine Einladung per E-Mail.",
   "Help": "Hilfe",
   "If this account exists and has a mail address, a mail is on its way.": "Wenn es dieses Konto gibt und es eine E-Mail-Adresse hat, ist eine E-Mail unterwegs.",

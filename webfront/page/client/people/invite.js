@@ -1,6 +1,8 @@
 // "Invite people". The admin API reads the list and invites, so its rules for roles and second factors apply.
 
 import { ask, Refusal } from "../server/api.js";
+import { el } from "../base/dom.js";
+import { sure } from "../base/parts.js";
 import { findGuestRooms } from "./guestfields.js";
 import { inviteDialog } from "./invitedialog.js";
 import { say } from "../languages/words.js";
@@ -9,8 +11,34 @@ import { say } from "../languages/words.js";
 
 const patience = 30 * 60_000; // for the mails of a long list
 
-/** @param {object} body @param {boolean} preview @returns {Promise<Invitations>} */
-const post = (body, preview) => ask("POST", `/invitations?what_if=${preview}`, body, { prefix: "/api/v1", patience });
+/** @param {string[]} effects in the server's English, such as "take ann out of the legal hold" */
+function confirmLoss(effects) {
+  const text = effects.map((effect) => `It would ${effect}.`).join(" ");
+  const detail = el("span", { lang: "en", dir: "ltr" }, text);
+  return sure(say("Invite them, although this lowers compliance coverage?"), say("Invite them"), {
+    detail,
+    danger: true,
+  });
+}
+
+/**
+ * post forces a loss only after the server has listed it, and the user has agreed.
+ * @param {object} body @param {boolean} preview @returns {Promise<Invitations>}
+ */
+async function post(body, preview) {
+  const options = { prefix: "/api/v1", patience };
+  try {
+    return await ask("POST", `/invitations?what_if=${preview}`, body, options);
+  } catch (e) {
+    if (!(e instanceof Refusal && e.code === "needs_force")) {
+      throw e;
+    }
+    if (!(await confirmLoss(e.effects))) {
+      throw new Error(say("Nobody was invited."), { cause: e });
+    }
+    return ask("POST", "/invitations?force=true", body, options);
+  }
+}
 
 /** @param {string} path @param {Record<string, string>} query */
 const get = (path, query) => ask("GET", `${path}?${new URLSearchParams(query)}`, undefined, { prefix: "/api/v1" });

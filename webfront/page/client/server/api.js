@@ -69,6 +69,8 @@ export class Refusal extends Error {
     this.principal = principal;
     this.status = status;
     this.code = code;
+    /** @type {string[]} what would be lost, if the code is "needs_force" */
+    this.effects = [];
   }
 
   /** again reports whether the same request may succeed a little later. */
@@ -142,7 +144,9 @@ export async function ask(method, path, body, options = {}, waited = 0) {
     }
   }
   const detail = reason({ detail: r.statusText, ...problem });
-  throw new Refusal(r.status, problem.code ?? "", detail, problem.rule, problem.principal, problem.cause);
+  const refusal = new Refusal(r.status, problem.code ?? "", detail, problem.rule, problem.principal, problem.cause);
+  refusal.effects = problem.effects ?? [];
+  throw refusal;
 }
 
 /** newKey returns a key by which the server knows a request that is repeated. */
