@@ -2,7 +2,7 @@
 
 import { el, fill } from "../client/base/dom.js";
 import { fieldsOf } from "./described.js";
-import { action, badge, banner, card, count, facts, heading, table, when } from "./parts.js";
+import { action, badge, card, count, facts, faultBanner, heading, table, when } from "./parts.js";
 import { change, confirm } from "./preview.js";
 import { at, get, lines, may, Problem, send } from "./request.js";
 import { ask, finish } from "./resource.js";
@@ -96,12 +96,12 @@ function directory(d) {
   }));
   return card(
     d.directory,
-    d.last_error && banner("bad", d.last_error),
-    d.unavailable_servers && banner("warn", d.unavailable_servers.join("; ")),
-    d.no_addresses && banner("warn", d.no_addresses),
-    d.filtered_enabled && banner("warn", d.filtered_enabled),
-    d.kept_access && banner("warn", d.kept_access.join("; ")),
-    d.filter_doubt && banner("warn", "No account is created or enabled: " + d.filter_doubt),
+    d.last_error && faultBanner("bad", d.last_error),
+    d.unavailable_servers && faultBanner("warn", d.unavailable_servers.join("; ")),
+    d.no_addresses && faultBanner("warn", d.no_addresses),
+    d.filtered_enabled && faultBanner("warn", d.filtered_enabled),
+    d.kept_access && faultBanner("warn", d.kept_access.join("; ")),
+    d.filter_doubt && faultBanner("warn", "No account is created or enabled: " + d.filter_doubt),
     facts([
       ["State", directoryState(d)],
       ["Servers", d.url],

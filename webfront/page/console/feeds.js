@@ -7,8 +7,20 @@ import { linkButton, stamp } from "./deskparts.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
-import { action, badge, banner, count, done, facts, heading, inform, link, number, table } from "./parts.js";
-import { forOperators } from "./prose.js";
+import {
+  action,
+  badge,
+  banner,
+  count,
+  done,
+  facts,
+  faultBanner,
+  heading,
+  inform,
+  link,
+  number,
+  table,
+} from "./parts.js";
 import { purpose, purposeField } from "./purpose.js";
 import { reason } from "./removal.js";
 import { at, get, may, send, sentence } from "./request.js";
@@ -57,9 +69,6 @@ const isArchive = (f) => f.adapter !== "syslog";
 
 /** @param {any} f a feed @returns {string[]} */
 const faults = (f) => [f.last_error, f.files_error, f.refused, f.holds_error].filter(Boolean);
-
-/** @param {string} fault */
-const faultView = (fault) => [banner("bad", sentence(fault)), forOperators(fault)];
 
 /** @param {any} f a feed */
 function stateBadge(f) {
@@ -153,7 +162,7 @@ function feed(f) {
       isArchive(f) && may("feed.prove") && action("Prove…", () => take(f, "proof")),
     ),
     paused && f.reason && banner("warn", el("span", {}, "Paused because: ", el("bdi", {}, f.reason))),
-    ...faults(f).flatMap(faultView),
+    ...faults(f).map((fault) => faultBanner("bad", fault)),
     f.short_lock && banner("warn", sentence(f.short_lock)),
     !isArchive(f) && f.options && !f.options.framing && banner("warn", framingAdvice),
     facts([

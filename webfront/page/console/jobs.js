@@ -2,6 +2,7 @@
 
 import { el } from "../client/base/dom.js";
 import { badge, count, table, when } from "./parts.js";
+import { sentence } from "./request.js";
 
 /**
  * Job is a row of GET /jobs.
@@ -48,7 +49,10 @@ const columns = [
   { title: "Node", cell: (job) => job.node },
   { title: "State", cell: stateOf },
   { title: "Last success", cell: (job) => when(job.last_success) },
-  { title: "Last error", cell: (job) => el("div", {}, when(job.last_failure), el("div", {}, job.last_error)) },
+  {
+    title: "Last error",
+    cell: (job) => el("div", {}, when(job.last_failure), el("div", {}, job.last_error && sentence(job.last_error))),
+  },
 ];
 
 /**

@@ -116,7 +116,7 @@ function state(nodes) {
     "div",
     { class: "banner verdict " + tone },
     icon(tone === "good" ? "check" : "alert"),
-    el("div", {}, el("h2", {}, title), el("p", {}, text)),
+    el("div", {}, el("h2", {}, title), el("p", {}, sentence(text))),
   );
 }
 

@@ -4,8 +4,8 @@ import { button, el, fill } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
 import { dialog, toast } from "../client/base/parts.js";
 import { href } from "./links.js";
-import { prose } from "./prose.js";
-import { may, Problem } from "./request.js";
+import { forOperators, prose } from "./prose.js";
+import { may, Problem, sentence } from "./request.js";
 
 /**
  * @typedef {import("../client/base/dom.js").Child} Child
@@ -136,6 +136,9 @@ export const banner = (tone, text, ...actions) =>
     ...actions,
   );
 
+/** @param {keyof typeof tones} tone @param {string} fault as the server says it */
+export const faultBanner = (tone, fault) => el("div", {}, banner(tone, sentence(fault)), forOperators(fault));
+
 /** @param {string} [time] in RFC 3339 */
 export const when = (time) =>
   time
@@ -213,7 +216,7 @@ export function refusal(error) {
       "div",
       { class: "grow" },
       ...prose(error instanceof Error ? error.message : String(error)),
-      ...rows.map((row) => el("p", {}, row.error)),
+      ...rows.map((row) => el("p", {}, sentence(row.error))),
     ),
   );
 }
