@@ -22,8 +22,8 @@ type upload struct {
 	category event.CategoryID
 }
 
-func (u *upload) fileID() event.FileID {
-	id, _, _ := strings.Cut(path.Base(u.name), ".")
+func fileID(copyName string) event.FileID {
+	id, _, _ := strings.Cut(path.Base(copyName), ".")
 	return event.FileID(id)
 }
 
@@ -53,7 +53,7 @@ func (l *ledger) takeCopies(r *receipts.Row) (names, removed []string) {
 	for _, u := range l.undelivered[:end] {
 		switch {
 		case u.offset < r.First || !u.isCopiedUnder(&l.cutSettings):
-		case l.removedAt[u.fileID()] < u.offset:
+		case l.removedAt[fileID(u.name)] < u.offset:
 			names = append(names, u.name)
 		default:
 			removed = append(removed, u.name)
@@ -63,18 +63,30 @@ func (l *ledger) takeCopies(r *receipts.Row) (names, removed []string) {
 	return names, removed
 }
 
-// hasCopies reports whether the last survey has found all copies of a delivery.
-func (l *ledger) hasCopies(delivery *knownFile) bool {
-	return !slices.ContainsFunc(delivery.copies, func(name string) bool { return !l.uploads[name].present })
+// neededCopies returns the copies of a delivery that the archive must have. A later message can link to the file of a
+// retired delivery, so its copy is needed until the file's removal from the pool is retired too.
+func (l *ledger) neededCopies(delivery *knownFile) []string {
+	if delivery.Last > l.retired {
+		return delivery.copies
+	}
+	return slices.DeleteFunc(slices.Clone(delivery.copies), func(name string) bool {
+		removal := l.removedAt[fileID(name)]
+		return delivery.Last < removal && removal <= l.retired
+	})
 }
 
-// findMissingCopies adds the copies of the deliveries that are not retired to the survey.
+// hasCopies reports whether the last survey has found all copies of a delivery.
+func (l *ledger) hasCopies(delivery *knownFile) bool {
+	return !slices.ContainsFunc(l.neededCopies(delivery), func(name string) bool { return !l.uploads[name].present })
+}
+
+// findMissingCopies adds the needed copies to the survey.
 func (w *Watch) findMissingCopies() {
 	s := &w.survey
 	for _, d := range w.ledger.deliveries {
 		// A node without the file that the receipt names leaves the copies to a node that has it.
 		needsWhole := d.present || d.name == ""
-		for _, name := range d.copies {
+		for _, name := range w.ledger.neededCopies(d) {
 			f := w.ledger.uploads[name]
 			if f.present {
 				s.Found++

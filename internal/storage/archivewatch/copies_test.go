@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/projectionstest"
@@ -110,6 +111,40 @@ func TestCopyIsExpectedIfTheFeedHadToMakeIt(t *testing.T) {
 	a.cut()
 	a.receipt(false)
 	a.expectCopies(a.look().Missing, "removed-early")
+}
+
+func TestCopyOutlivesItsRetiredDelivery(t *testing.T) {
+	a := newSharingArchive(t)
+	running := New(a.list, "arc")
+	expectMissing := func(ids ...string) {
+		t.Helper()
+		a.expectCopies(a.look().Missing, ids...)
+		running.listedAt = time.Time{}
+		found, err := running.Look(t.Context(), a.Settings, a.log.Head().At)
+		a.must(err)
+		a.expectCopies(found.Missing, ids...)
+	}
+	a.upload("r", "linked-later")
+	a.writeCopy("linked-later")
+	a.cut()
+	a.receipt(true)
+	expectMissing()
+	a.Retired = a.last
+	a.must(os.Remove(a.path(fmt.Sprintf("arc-%020d-%020d.csv", a.first, a.last))))
+	expectMissing()
+	elsewhere := map[event.NodeID]Holdings{"n2": a.look().Holdings}
+
+	a.must(os.Remove(a.copyPath("linked-later")))
+	expectMissing("linked-later")
+	lost, _ := MissingEverywhere(a.look().Missing, elsewhere)
+	a.expectCopies(lost)
+
+	a.remove("linked-later")
+	a.cut()
+	a.receipt(true)
+	expectMissing("linked-later") // this delivery can link to it
+	a.Retired = a.last
+	expectMissing()
 }
 
 func TestCopyIsNotExpectedInAnotherKindOfTarget(t *testing.T) {

@@ -82,12 +82,19 @@ func newLedger(list *receipts.Receipts, feed string) ledger {
 		files: map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
 }
 
-// follow reads the new receipts, and forgets the retired ones.
+// follow reads the new receipts, and keeps only the copies of the retired ones.
 func (l *ledger) follow(retired event.Offset) error {
 	if retired > l.retired {
 		l.retired = retired
 		maps.DeleteFunc(l.files, func(_ string, f *knownFile) bool { return f.Last <= retired })
-		l.deliveries = slices.DeleteFunc(l.deliveries, func(f *knownFile) bool { return f.Last <= retired })
+		for i, f := range l.deliveries {
+			if f.Last <= retired {
+				l.deliveries[i] = &knownFile{Delivery: f.Delivery, expected: true, copies: f.copies}
+			}
+		}
+		l.deliveries = slices.DeleteFunc(l.deliveries, func(f *knownFile) bool {
+			return f.Last <= retired && len(f.copies) == 0
+		})
 	}
 	err := l.receipts.From(l.next, func(r *receipts.Row) bool {
 		l.next = r.Offset + 1
@@ -150,15 +157,17 @@ func (l *ledger) addReceipt(r *receipts.Row) {
 		_, timeline, _ := parseName(l.feed, r.Name)
 		l.reach[timeline] = r.Last
 	}
-	if r.Last <= l.retired || r.Name == "" && len(copies)+len(removed) == 0 {
+	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, expected: !l.cutElsewhere, copies: copies}
+	if r.Last > l.retired {
+		f.name, f.sum = r.Name, r.SHA256
+	}
+	if f.name == "" && len(copies)+len(removed) == 0 {
 		return
 	}
-	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256, copies: copies}
-	f.expected = !l.cutElsewhere
 	if l.onDelivery != nil {
 		l.onDelivery(f, removed)
 	}
-	if r.Name != "" { // a format can have no file for a batch in which users only upload
+	if f.name != "" { // a format can have no file for a batch in which users only upload
 		l.files[r.Name] = f
 	}
 	if f.expected {

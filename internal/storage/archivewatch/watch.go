@@ -37,7 +37,7 @@ type Fault struct {
 type Settings struct {
 	Dir      string       // the feed's present directory; empty: it has none
 	Timeline uint64       // the pool's present one; the files of other timelines are only counted
-	Retired  event.Offset // the deliveries up to this event are ignored
+	Retired  event.Offset // of the deliveries up to this event, only the copies are expected
 }
 
 // Findings are the result of a look. They do not change afterwards.
