@@ -190,14 +190,16 @@ func TestPDF(t *testing.T) {
 		}
 	})
 	t.Run("languages", func(t *testing.T) { // testdata/make.sh has made the one file from the other
-		source, sourceErr := os.ReadFile("testdata/letter.txt")
-		letter, letterErr := os.ReadFile("testdata/letter.pdf")
-		if err := errors.Join(sourceErr, letterErr); err != nil {
-			t.Fatal(err)
-		}
-		got := mustRead(t, reader, string(letter), "pdf")
-		if got.Outcome != filetext.Complete || !slices.Equal(strings.Fields(got.Text), strings.Fields(string(source))) {
-			t.Errorf("got %s with\n%s", got.Outcome, got.Text)
+		for _, name := range []string{"testdata/letter", "testdata/mixed"} {
+			source, sourceErr := os.ReadFile(name + ".txt")
+			letter, letterErr := os.ReadFile(name + ".pdf")
+			if err := errors.Join(sourceErr, letterErr); err != nil {
+				t.Fatal(err)
+			}
+			got, want := mustRead(t, reader, string(letter), "pdf"), strings.Fields(string(source))
+			if got.Outcome != filetext.Complete || !slices.Equal(strings.Fields(got.Text), want) {
+				t.Errorf("%s: got %s with\n%s", name, got.Outcome, got.Text)
+			}
 		}
 	})
 	t.Run("bad", func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 )
 
 // Version is recorded with each text. Raise it when a file of a release would now give another text.
-const Version = 1
+const Version = 2
 
 // MaxText is the length of the longest text, in bytes.
 const MaxText = 1 << 20

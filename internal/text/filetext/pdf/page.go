@@ -1,6 +1,7 @@
 package pdf
 
 import (
+	"strings"
 	"unicode"
 
 	"github.com/klippa-app/go-pdfium/enums"
@@ -51,8 +52,8 @@ func (d *document) pageText(page requests.Page) (string, error) {
 		}
 		text = got.Text
 	}
-	if alefBeforeLam.MatchString(text) {
-		if text, err = d.arabicText(loaded.TextPage, characters.Count); err != nil {
+	if strings.ContainsFunc(text, isRightToLeft) {
+		if text, err = d.textInReadingOrder(loaded.TextPage, characters.Count); err != nil {
 			return "", err
 		}
 	}
