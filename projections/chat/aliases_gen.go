@@ -2214,6 +2214,11 @@ func (s *State) Spans(text string, by event.Principal, at event.Offset) []spans.
 	return s.state.Spans(text, by, at)
 }
 
+// SpansWith is Spans with other accounts.
+func (s *State) SpansWith(text string, accounts spans.Accounts, at event.Offset) []spans.Span {
+	return s.state.SpansWith(text, accounts, at)
+}
+
 // StandsStill reports whether a reading of the clock is so far before the last event that new events do not get it.
 func (s *State) StandsStill(now event.Time) bool {
 	return s.state.StandsStill(now)

@@ -102,6 +102,31 @@ func TestSpansOfMentions(t *testing.T) {
 	}
 }
 
+func TestNameEndsInScriptsWithoutSpaces(t *testing.T) {
+	st := pool(t, append([]string{"ゆき", "张三"}, people...)...)
+	before := st.Offset()
+	raised := event.Envelope{Offset: before + 1, Event: &event.FormatRaised{Format: event.Format08}}
+	if err := st.Fold(raised, nil); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"@田中村", "@田中村さん", "@田中はるか", "@田中アン", "@ゆきこ", "@张三丰", "@สมชายชาญ"} {
+		if got := marked(t, st, author, text); got != text {
+			t.Errorf("%q is read as %q", text, got)
+		}
+		if len(spans.Mentioned(st.Spans(text, author, before))) != 1 {
+			t.Errorf("%q has lost the mention that it had before format 0.8", text)
+		}
+	}
+	for _, want := range []string{
+		"⟨田中⟩", "⟨田中⟩ 村", "⟨田中⟩\u3000村", "⟨田中⟩、村", "⟨田中⟩さんへ", "⟨田中太郎⟩様⟨田中⟩", "⟨田中⟩に連絡", "⟨ゆき⟩ちゃん",
+		"⟨张三⟩请看", "⟨张三⟩老师", "请⟨bob⟩看", "⟨田中⟩OK", "ถึง⟨สมชาย⟩ครับ", "⟨민수⟩님",
+	} {
+		if got := marked(t, st, author, strings.NewReplacer("⟨", "@", "⟩", "").Replace(want)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestMostSpans(t *testing.T) {
 	var names []string
 	for i := range 60 {

@@ -45,11 +45,12 @@ type mention struct {
 // Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes) and
 // author. A name is the principal that a user had then, that of a group, or spans.Here. 'a', offset (8 bytes), principal: whether the account
 // exists from then on ("true", "false" or guestAccount), or the name that the group has. 'd': the pool's domain.
-// 'f': the offset (8 bytes) at which the pool reached format 0.6.
+// 'f': the offset (8 bytes) at which the pool reached format 0.6. 'F': the same for format 0.8.
 const (
 	rowAccount = 'a'
 	rowDomain  = 'd'
 	rowFormat  = 'f'
+	rowFormat8 = 'F'
 	rowMessage = 'm'
 	rowName    = 'n'
 )
@@ -78,6 +79,8 @@ type Mentions struct {
 	domain   string
 	allFrom  event.Offset // see addresses.Book.WithAllFrom
 	at       event.Offset // of the last event that they know
+
+	format08At event.Offset // see spans.ParseStored
 }
 
 var (
@@ -106,8 +109,10 @@ func (m *Mentions) Version() int { return version }
 func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	accounts, guests, groups := addresses.New(), addresses.New(), map[event.GroupID]string{}
 	domain, _, err := r.Get([]byte{rowDomain})
-	allFrom, hasAll, formatErr := r.Get([]byte{rowFormat})
-	err = errors.Join(err, formatErr, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
+	allFrom, formatErr := readOffset(r, rowFormat)
+	format08At, format8Err := readOffset(r, rowFormat8)
+	err = errors.Join(err, formatErr, format8Err)
+	err = errors.Join(err, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
 		who, from := event.Principal(k[9:]), event.Offset(binary.BigEndian.Uint64(k[1:]))
 		if id, ok := who.Group(); ok {
 			accounts.SetGroup(id, from, groups[id], string(v))
@@ -124,13 +129,19 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.accounts, m.guests, m.groups, m.domain, m.at = accounts, guests, groups, string(domain), at
-	m.allFrom = 0
-	if hasAll {
-		m.allFrom = event.Offset(binary.BigEndian.Uint64(allFrom))
-	}
+	m.allFrom, m.format08At = allFrom, format08At
 	m.calls.Store(stored)
 	m.rows.Store(&r)
 	return nil
+}
+
+// readOffset returns the offset in a row, or 0 if there is no such row.
+func readOffset(r projections.Reader, row byte) (event.Offset, error) {
+	value, found, err := r.Get([]byte{row})
+	if !found {
+		return 0, err
+	}
+	return event.Offset(binary.BigEndian.Uint64(value)), err
 }
 
 // noteAccount enters the value of an account's row into the books.
@@ -188,13 +199,16 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	return nil
 }
 
-// learnFormat notes from which event on @all is a mention. The caller has the lock.
+// learnFormat notes from which event on the rules of a format decide what a mention is. The caller has the lock.
 func (m *Mentions) learnFormat(w projections.Writer, format string) error {
-	if m.allFrom != 0 || semver.Compare(format, event.Format06) < 0 {
-		return nil
+	note := func(row byte, since string, reachedAt *event.Offset) error {
+		if *reachedAt != 0 || semver.Compare(format, since) < 0 {
+			return nil
+		}
+		*reachedAt = m.at
+		return w.Set([]byte{row}, binary.BigEndian.AppendUint64(nil, uint64(m.at)))
 	}
-	m.allFrom = m.at
-	return w.Set([]byte{rowFormat}, binary.BigEndian.AppendUint64(nil, uint64(m.at)))
+	return errors.Join(note(rowFormat, event.Format06, &m.allFrom), note(rowFormat8, event.Format08, &m.format08At))
 }
 
 // Spans returns the spans of a message that an author posted at an event, with the accounts of that time. ok is false if the projection
@@ -206,7 +220,7 @@ func (m *Mentions) Spans(text string, by event.Principal, at event.Offset) (all 
 		return nil, false
 	}
 	names := m.accounts.WithAllFrom(m.allFrom).WithGroups(!m.guests.Has(by, at))
-	return spans.Parse(text, names.For(by, at, m.domain)), true
+	return spans.ParseStored(text, names.For(by, at, m.domain), at, m.format08At), true
 }
 
 // Apply implements Projection.

@@ -56,6 +56,16 @@ func TestMentions(t *testing.T) {
 	if got := of("sip:alice@contoso.test"); !slices.Equal(got, []uint64{3}) {
 		t.Errorf("after removals: %v", got)
 	}
+
+	const tanaka = "sip:田中@contoso.test"
+	add("", &event.UserCreated{User: tanaka})
+	add(room, &event.Posted{MessageID: 6, Text: "@田中村"})
+	add("", &event.FormatRaised{Format: event.Format08})
+	add(room, &event.Posted{MessageID: 7, Text: "@田中村"})
+	add(room, &event.Posted{MessageID: 8, Text: "@田中さん"})
+	if got := of(tanaka); !slices.Equal(got, []uint64{6, 8}) {
+		t.Errorf("before and in format 0.8: %v", got)
+	}
 }
 
 // A correction is a mention only for those whom the message did not mention before, and no mention is left that the newest version

@@ -100,7 +100,8 @@ func (c *call) previewMentions(st *chat.State, room *chat.Room, text string) men
 		return preview
 	}
 	parse := func(text string) []spans.Span {
-		return apart.SpansInRoom(st, room.ID, text, c.in.User, st.At(), st.Spans(text, c.in.User, st.Offset()))
+		all := st.Spans(text, c.in.User, st.Offset())
+		return apart.SpansInRoom(st, room.ID, text, c.in.User, st.Offset(), st.At(), all)
 	}
 	all, listable := parse(stored), apart.Listable(st, c.in.User, room.ID)
 	// The names beyond the limit are left as text, in which they are found again.

@@ -31,10 +31,10 @@ func (f *Front) parseText(st *chat.State, room event.RoomID, m *history.Message)
 	}
 	if f.cfg.Spans != nil {
 		if all, ok := f.cfg.Spans(m.Text, m.By, m.Offset); ok {
-			return view.WithNames(st, room, m.Text, m.By, m.At, all)
+			return view.WithNames(st, room, m.Text, m.By, m.Offset, m.At, all)
 		}
 		if m.At < st.At()-event.Time(time.Minute) { // the room state may take its names for other people
-			return view.WithNames(st, room, m.Text, m.By, m.At, spans.Parse(m.Text, nil))
+			return view.WithNames(st, room, m.Text, m.By, m.Offset, m.At, spans.Parse(m.Text, nil))
 		}
 	}
 	return view.NewSpans(st, room, m.Text, m.By, m.Offset, m.At)

@@ -25,7 +25,7 @@ var (
 // drawn returns a text as a page shows it, with styles as ‹style …›, links in ⟦⟧, mentions in ⟨⟩ and rooms in ⟪⟫.
 func drawn(t testing.TB, text string) string {
 	t.Helper()
-	formatted(text, scan(text, bob)) // without the guard
+	formatted(text, scan(text, bob, ends)) // without the guard
 	all := WithRooms(text, Parse(text, bob), func(typed string) (id, name string) {
 		return map[string]string{"ops": "1", "night": "2", "night shift": "3", "営業": "4"}[strings.ToLower(typed)], typed
 	})

@@ -39,7 +39,7 @@ func opens(before string, afterSpan bool) bool {
 
 // name returns the length of the longest known name that a text begins with, and who it means. Only the accounts can tell where a name
 // ends, because an address may have almost any character.
-func name(text string, accounts Accounts) (n int, user event.Principal) {
+func name(text string, accounts Accounts, ends endRule) (n int, user event.Principal) {
 	letter := 'a' // the last one
 	for i, r := range text {
 		_, size := utf8.DecodeRuneInString(text[i:])
@@ -68,10 +68,36 @@ var (
 	particle = regexp.MustCompile(`^(?:\p{Hangul}{0,3}님|[씨이가은는을를의에께와과랑도만로아야]|한테|으로|하고|부터|까지|보다|처럼|입니|예요)`)
 )
 
-// ends reports whether a name with this last letter ends before rest. If not, it is the beginning of another name, which may have no account.
+// afterName matches the words that follow a name in Japanese, Chinese and Thai, and are hardly ever part of one.
+var afterName = regexp.MustCompile(`^(?:` +
+	`さん|さま|ちゃん|くん|せんせい|サン|様|殿|氏|先生|先輩|部長|課長|係長|社長|主任|各位|お疲れ|お願い|ありがとう|を|` +
+	`(?:[はがにへとものでや]|から|より|まで|[にへとで][はもの])(?:$|\P{Hiragana})|` +
+	`女士|小姐|老[师師板闆]|同[学學]|经理|經理|总监|總監|[你您请請的]|麻[烦煩]|谢谢|謝謝|` +
+	`ครับ|ค่ะ|คะ|จ้ะ|จ๊ะ|นะครับ|นะคะ|ช่วย|รบกวน|ขอบคุณ)`)
+
+// endRule reports whether a name with this last letter ends before rest. If not, it is the beginning of another name,
+// which may have no account.
+type endRule func(letter rune, rest string) bool
+
+// ends is the endRule of new texts. In a script without spaces, only a title or a particle may be joined to a name.
 func ends(letter rune, rest string) bool {
+	rest = trimInvisible(rest)
+	next := first(rest)
+	isKorean := unicode.Is(unicode.Hangul, letter) || unicode.Is(unicode.Hangul, next)
+	if unspaced(letter) && unspaced(next) && unicode.IsLetter(next) && !isKorean && !afterName.MatchString(rest) {
+		return false
+	}
+	return mayEnd(letter, rest)
+}
+
+func trimInvisible(text string) string {
 	const wordBreak = '\u200b'
-	rest = strings.TrimLeftFunc(rest, func(r rune) bool { return Invisible(r) && r != wordBreak })
+	return strings.TrimLeftFunc(text, func(r rune) bool { return Invisible(r) && r != wordBreak })
+}
+
+// mayEnd is the endRule before format 0.8: in a script without spaces, any word may be joined to a name.
+func mayEnd(letter rune, rest string) bool {
+	rest = trimInvisible(rest)
 	r, size := utf8.DecodeRuneInString(rest)
 	next := first(rest[size:])
 	switch {
@@ -109,7 +135,8 @@ func WithWholeNames(all []Span) []Span {
 		}
 		_, at := utf8.DecodeRuneInString(s.Text)
 		n := len(s.Name) - len(s.Text[at:])
-		if n > 0 && n <= len(next.Text) && strings.EqualFold(s.Text[at:]+next.Text[:n], s.Name) && ends(last(s.Name), next.Text[n:]) {
+		if n > 0 && n <= len(next.Text) && strings.EqualFold(s.Text[at:]+next.Text[:n], s.Name) &&
+			mayEnd(last(s.Name), next.Text[n:]) {
 			s.Text, next.Text = s.Text+next.Text[:n], next.Text[n:]
 		}
 	}

@@ -70,8 +70,19 @@ type place struct {
 }
 
 // Parse returns the spans of a text, nil if it is all plain. Without accounts it finds no mentions.
-func Parse(text string, accounts Accounts) []Span {
-	found := scan(text, accounts)
+func Parse(text string, accounts Accounts) []Span { return parse(text, accounts, ends) }
+
+// ParseStored is Parse for the message of an event. format08At is the event with which the pool reached format 0.8, or
+// 0. Earlier messages keep their mentions, which in Chinese, Japanese and Thai could end before any word.
+func ParseStored(text string, accounts Accounts, at, format08At event.Offset) []Span {
+	if format08At == 0 || at < format08At {
+		return parse(text, accounts, mayEnd)
+	}
+	return Parse(text, accounts)
+}
+
+func parse(text string, accounts Accounts, ends endRule) []Span {
+	found := scan(text, accounts, ends)
 	if all, ok := guarded(text, found); ok {
 		return all
 	}
@@ -80,11 +91,11 @@ func Parse(text string, accounts Accounts) []Span {
 
 // Flat is Parse for a text without markup: it finds only links to web pages, and mentions.
 func Flat(text string, accounts Accounts) []Span {
-	return (&cutter{text: text, places: scan(text, accounts)}).finish()
+	return (&cutter{text: text, places: scan(text, accounts, ends)}).finish()
 }
 
 // scan finds the links and mentions, whatever markup is around them.
-func scan(text string, accounts Accounts) (found []place) {
+func scan(text string, accounts Accounts, ends endRule) (found []place) {
 	plain := 0 // where the text after the last one begins
 	for i := 0; i < len(text); {
 		var s Span
@@ -92,7 +103,7 @@ func scan(text string, accounts Accounts) (found []place) {
 		if !isAt(r) {
 			s = link(text[:i], text[i:])
 		} else if accounts != nil && opens(text[plain:i], len(found) > 0) {
-			if n, who := name(text[i+size:], accounts); who != "" {
+			if n, who := name(text[i+size:], accounts, ends); who != "" {
 				s = Span{Type: Mention, Text: text[i : i+size+n], Address: who.Address()}
 				if _, group := who.Group(); group || who == Here {
 					s.Type = Group

@@ -235,7 +235,7 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 func (p *Stream) posted(st *chat.State, n *hub.Notice, news *notices.Posted) []byte {
 	groups := n.Encoded(hub.Groups, func() (list []byte) {
 		text, e := news.Message.Text, news.Event
-		all := apart.SpansInRoom(st, n.Room, text, e.By, e.At, st.Spans(text, e.By, e.Offset))
+		all := apart.SpansInRoom(st, n.Room, text, e.By, e.Offset, e.At, st.Spans(text, e.By, e.Offset))
 		for _, group := range spans.Groups(all) {
 			list = append(list, group+" "...)
 		}

@@ -87,13 +87,15 @@ func FilesOf(links []event.Link) (out []File) {
 
 // NewSpans returns the spans of a message that was just posted.
 func NewSpans(st *chat.State, room event.RoomID, text string, by event.Principal, offset event.Offset, at event.Time) []spans.Span {
-	return WithNames(st, room, text, by, at, st.Spans(text, by, offset))
+	return WithNames(st, room, text, by, offset, at, st.Spans(text, by, offset))
 }
 
 // WithNames gives spans today's names and addresses, and finds the rooms in them. All readers get the same, so a room is found only if
 // it is not secret, no wall hides it from some of them, and the author may know of it.
-func WithNames(st *chat.State, room event.RoomID, text string, by event.Principal, at event.Time, all []spans.Span) []spans.Span {
-	all = apart.SpansInRoom(st, room, text, by, at, all)
+func WithNames(st *chat.State, room event.RoomID, text string, by event.Principal, offset event.Offset, at event.Time,
+	all []spans.Span,
+) []spans.Span {
+	all = apart.SpansInRoom(st, room, text, by, offset, at, all)
 	for i := range all {
 		if s := &all[i]; s.URL != "" {
 			resolveImportedLink(st, room, s)

@@ -40,8 +40,8 @@ func Mentionable(st *chat.State, user event.Principal, room event.RoomID) func(e
 
 // SpansInRoom returns the spans of a message with only the mentions that all readers of its room may see. In a room for
 // guests these are the mentions of its readers, and those of its groups by staff. The others become text.
-func SpansInRoom(
-	st *chat.State, room event.RoomID, text string, by event.Principal, at event.Time, all []spans.Span,
+func SpansInRoom(st *chat.State, room event.RoomID, text string, by event.Principal, offset event.Offset,
+	at event.Time, all []spans.Span,
 ) []spans.Span {
 	if !st.IsGuestRoom(room) {
 		return all
@@ -65,13 +65,13 @@ func SpansInRoom(
 		}
 		shown[strings.TrimLeft(span.Text, spans.AtSigns)] = meant
 	}
-	return spans.Parse(text, func(name string) (meant event.Principal, known, more bool) {
+	return st.SpansWith(text, func(name string) (meant event.Principal, known, more bool) {
 		meant, known = shown[name]
 		for longer := range shown {
 			more = more || strings.HasPrefix(longer, name)
 		}
 		return meant, known, more
-	})
+	}, offset)
 }
 
 // GuestDomains returns the domains of the guests who can read a room, sorted.

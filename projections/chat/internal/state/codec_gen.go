@@ -278,6 +278,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 50, &m.accessStamp)
 	wire.Uint(c, 51, &m.format06At)
 	wire.Uint(c, 52, &m.lastReport)
+	wire.Uint(c, 59, &m.format08At)
 	wire.Uint(c, 60, &m.LastFileRead)
 	wire.Uint(c, 61, &m.FilesRevision)
 	wire.Uints(c, 62, &m.readingSwitches)

@@ -200,7 +200,12 @@ func (s *State) User(p event.Principal) (User, bool) {
 // that it was loaded with: the projection of mentions knows the earlier ones.
 func (s *State) Spans(text string, by event.Principal, at event.Offset) []spans.Span {
 	names := s.Dir.Addresses().WithAllFrom(s.Head.format06At).WithGroups(!s.IsGuest(by))
-	return spans.Parse(text, names.For(by, at, s.Head.Domain))
+	return s.SpansWith(text, names.For(by, at, s.Head.Domain), at)
+}
+
+// SpansWith is Spans with other accounts.
+func (s *State) SpansWith(text string, accounts spans.Accounts, at event.Offset) []spans.Span {
+	return spans.ParseStored(text, accounts, at, s.Head.format08At)
 }
 
 // Users returns all accounts, by URI.

@@ -79,6 +79,9 @@ func (s *State) setFormat(format string, at event.Offset) error {
 	if s.Head.format06At == 0 && s.Uses(event.Format06) {
 		s.Head.format06At = at
 	}
+	if s.Head.format08At == 0 && s.Uses(event.Format08) {
+		s.Head.format08At = at
+	}
 	return nil
 }
 

@@ -132,6 +132,7 @@ type head struct {
 	accessStamp uint64       `wire:"50"` // the latest result of stampChange
 	format06At  event.Offset `wire:"51"` // the event with which the pool reached format 0.6
 	lastReport  event.Offset `wire:"52"` // see MayHaveReportAfter
+	format08At  event.Offset `wire:"59"` // the event with which the pool reached format 0.8
 
 	LastFileRead  event.Offset `wire:"60"` // the newest FileRead
 	FilesRevision event.Offset `wire:"61"` // as files.Files.Revision, from format 0.7 on
