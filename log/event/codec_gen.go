@@ -1974,6 +1974,7 @@ func (m *Reacted) code(c *wire.Coder) {
 func (m *Reaction) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Emoji)
 	wire.Strs(c, 2, &m.By)
+	wire.Strs(c, 3, &m.Bots)
 }
 
 // Code reads or writes the fields in the wire format.

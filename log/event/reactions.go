@@ -56,6 +56,8 @@ func (*Pinned) traits() KindTraits {
 type Reaction struct {
 	Emoji string      `wire:"1" json:"emoji"`
 	By    []Principal `wire:"2" json:"by" doc:"their addresses at that time"`
+
+	Bots []Principal `wire:"3" json:"bots,omitempty" doc:"those of them who reacted with a token"` // see valueSince
 }
 
 // Answered names the message that an imported one answers, as its file does.

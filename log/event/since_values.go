@@ -25,6 +25,10 @@ func valueSince(e Event) string {
 		if v.Info.Unreadable == UnreadableFlagDocuments {
 			return Format08
 		}
+	case *MessageImported:
+		if slices.ContainsFunc(v.Reactions, func(r Reaction) bool { return len(r.Bots) > 0 }) {
+			return Format08
+		}
 	case *DirectorySet:
 		if len(v.Info.URLs()) > 1 {
 			return Format04

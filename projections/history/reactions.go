@@ -126,11 +126,24 @@ func react(w projections.Writer, e *event.Envelope) error {
 			}
 		}
 	case *event.MessageImported:
-		if len(v.Reactions) > 0 {
-			return count(w, e, v.MessageID, Reactor{At: v.PostedAt}, false, v.Reactions...)
-		}
+		return countImported(w, e, v)
 	}
 	return nil
+}
+
+// countImported adds the reactions of an imported message, and then marks those that were sent with a token.
+func countImported(w projections.Writer, e *event.Envelope, m *event.MessageImported) error {
+	if len(m.Reactions) == 0 {
+		return nil
+	}
+	err := count(w, e, m.MessageID, Reactor{At: m.PostedAt}, false, m.Reactions...)
+	for _, r := range m.Reactions {
+		if err == nil && len(r.Bots) > 0 {
+			byBots := event.Reaction{Emoji: r.Emoji, By: r.Bots}
+			err = count(w, e, m.MessageID, Reactor{At: m.PostedAt, Bot: true}, false, byBots)
+		}
+	}
+	return err
 }
 
 // takeBack removes a reaction, if its message has it.
@@ -384,10 +397,14 @@ func (t Timeline) AllReactions(room event.RoomID, id uint64) (out []event.Reacti
 	for _, r := range all {
 		if i := sum.Find(r.Emoji); i >= 0 { // otherwise it has come just now
 			out[i].By = append(out[i].By, r.By)
+			if r.Bot {
+				out[i].Bots = append(out[i].Bots, r.By)
+			}
 		}
 	}
 	for i := range out {
 		out[i].By = slices.Compact(out[i].By) // several owners of one address
+		out[i].Bots = slices.Compact(out[i].Bots)
 	}
 	return slices.DeleteFunc(out, func(r event.Reaction) bool { return r.By == nil }), err
 }

@@ -61,6 +61,9 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 			if answered := known[Place{m.AnsweredAt, m.ReplyTo}]; len(answered) > 0 {
 				m.Answered = answered[0].id
 			}
+			if first := known[Place{m.VersionOfInFile.At, m.VersionOfInFile.MessageID}]; len(first) > 0 {
+				m.VersionOf = first[0].id
+			}
 			if m.Replaces.Any() {
 				m.LacksEarlier = len(known[Place{m.Replaces.At, m.Replaces.MessageID}]) == 0
 			}
@@ -103,6 +106,9 @@ func timesOf(c *chat.ImportMessages) []event.Time {
 		}
 		if m.ReplyTo != 0 {
 			times = append(times, m.AnsweredAt)
+		}
+		if m.VersionOfInFile.MessageID != 0 {
+			times = append(times, m.VersionOfInFile.At)
 		}
 	}
 	slices.Sort(times)
@@ -154,6 +160,7 @@ func idsOf(c *chat.ImportMessages) map[uint64]bool {
 	for i := range c.Messages {
 		m := &c.Messages[i]
 		ids[m.ID], ids[m.Replaces.MessageID], ids[m.ReplyTo] = true, true, true
+		ids[m.VersionOfInFile.MessageID] = true
 	}
 	return ids
 }

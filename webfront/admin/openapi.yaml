@@ -5317,6 +5317,11 @@ components:
       type: object
     Reaction:
       properties:
+        bots:
+          description: those of them who reacted with a token
+          items:
+            type: string
+          type: array
         by:
           description: their addresses at that time
           items:

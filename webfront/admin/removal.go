@@ -57,6 +57,8 @@ type removal struct {
 	replaced int             // messages that are not hidden because they have an administrator's text
 	offset   event.Offset    // of its last event that removed something
 	earliest event.Offset    // of the messages that it takes; 0: none
+
+	edits map[event.Principal][]importedEdit // that it takes, by author
 }
 
 func (a *API) newRemoval(s *chat.State, room chat.Room, o chat.Origin) *removal {
@@ -215,6 +217,7 @@ func (x *removal) reachOlderVersions(ctx context.Context) error {
 
 func (x *removal) take(ctx context.Context, m *core.StoredMessage) error {
 	x.earliest = min(cmp.Or(x.earliest, m.Offset), m.Offset)
+	x.noteEdit(&m.Message)
 	if x.messages++; x.quotes == nil {
 		return nil
 	}
@@ -330,6 +333,9 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if held != nil {
 		return held
 	}
+	if err := x.checkUnlinkedVersions(ctx, w); err != nil {
+		return err
+	}
 	x.warn(w)
 	warnOfProtectedSearches(w, "a legal hold", keptByHold)
 	warnOfProtectedSearches(w, "a minimum retention", keptByRetention)
@@ -420,10 +426,17 @@ func (x *removal) warn(w http.ResponseWriter) {
 
 // warnOfFurtherMessages names the messages that the compliance search finds by the words of a filter, and that stay.
 func warnOfFurtherMessages(w http.ResponseWriter, ids []uint64) {
-	const mostListed = 50
 	if len(ids) == 0 {
 		return
 	}
+	core.AddWarning(w, fmt.Sprintf("further messages that the compliance search finds by another spelling or by the "+
+		"name of a mentioned person, and that are not selected: %d. Read them with `parley message get --filter`. "+
+		"To include them, repeat the command without --filter, and with %s", len(ids), idOption(ids)))
+}
+
+// idOption returns the option that selects some messages.
+func idOption(ids []uint64) string {
+	const mostListed = 50
 	var listed []string
 	for _, id := range ids[:min(len(ids), mostListed)] {
 		listed = append(listed, strconv.FormatUint(id, 10))
@@ -432,9 +445,7 @@ func warnOfFurtherMessages(w http.ResponseWriter, ids []uint64) {
 	if len(ids) > mostListed {
 		advice += fmt.Sprintf(" for the first %d", mostListed)
 	}
-	core.AddWarning(w, fmt.Sprintf("further messages that the compliance search finds by another spelling or by the "+
-		"name of a mentioned person, and that are not selected: %d. Read them with `parley message get --filter`. "+
-		"To include them, repeat the command without --filter, and with %s", len(ids), advice))
+	return advice
 }
 
 // pausedLeftovers returns the events whose texts belong to nothing already before the removal, if a pause of automatic

@@ -202,6 +202,30 @@ func TestRemovalTakesOlderVersionsThatWereImportedLater(t *testing.T) {
 	}
 }
 
+func TestRemovalAsksAboutOlderVersionsThatNameNoMessage(t *testing.T) {
+	for _, answer := range []struct {
+		route, body string
+		taken       int
+	}{{rm, `{"ids":[1,3],"remove":true}`, 3}, {rm + "?force=true", `{"id":1,"remove":true}`, 2}} {
+		p := newPlace(t, true)
+		p.pool.Advance(time.Hour)
+		at, alice := p.pool.Now()-event.Time(time.Minute), userOrigin("alice").By
+		rows := []chat.ImportedMessage{
+			{ID: 1, Author: alice, PostedAt: at, Text: "oak"},
+			{ID: 2, Author: alice, PostedAt: at + 2, Text: "edited", Replaces: event.Replaced{MessageID: 1, At: at}},
+			{ID: 3, Author: alice, PostedAt: at + 1, Text: "oak older", Hidden: true},
+			{ID: 4, Author: alice, PostedAt: at + 3, Text: "later", Hidden: true},
+			{ID: 5, Author: userOrigin("bob").By, PostedAt: at + 1, Text: "by another author", Hidden: true},
+		}
+		p.pool.Must(t, importOrigin, &chat.ImportMessages{Room: p.id, Source: "old.test", Messages: rows})
+		w := p.doUnforced("POST", "/rooms/Desk"+rm, `{"id":1,"remove":true}`)
+		if w.Code != 409 || !strings.Contains(w.Body.String(), `with --id 3"`) {
+			t.Fatalf("without force: %d %s", w.Code, w.Body)
+		}
+		p.takes(answer.taken, answer.route, answer.body)
+	}
+}
+
 // A hold on one version keeps all, whichever way an administrator erases.
 func TestHoldKeepsAllVersions(t *testing.T) {
 	all := []string{"oak", "oak edited", "elm", "elm edited", "oak older", "elm older", "elm newest"}

@@ -221,6 +221,29 @@ func TestOlderVersionsAreReported(t *testing.T) {
 	}
 }
 
+func TestOlderVersionsNameTheirMessageInAnotherPool(t *testing.T) {
+	f := newFirm(t)
+	f.load(editPeriod(t, 3, 4, 0))
+	newer := exportAll(t, f.Pool)
+	f.load(editPeriod(t, 1, 3, 0))
+	all := exportAll(t, f.Pool)
+	for _, files := range [][][]string{{all}, {newer, all}} {
+		other := newFirm(t)
+		for _, lines := range files {
+			other.load(file(lines))
+		}
+		imported := other.importedMessages()
+		if len(imported) != len(f.importedMessages()) {
+			t.Errorf("%d files: %d messages have arrived", len(files), len(imported))
+		}
+		for _, m := range imported {
+			if first := cmp.Or(m.Replaces.Original(), m.VersionOf, m.MessageID); first != 1 {
+				t.Errorf("%d files: a removal would not find %q: its first version is %d", len(files), m.Text, first)
+			}
+		}
+	}
+}
+
 func TestEditsOfAnErasedMessage(t *testing.T) {
 	for _, removal := range []chat.RemoveMessages{{}, {Replace: true, Text: "no"}} {
 		f := newFirm(t)

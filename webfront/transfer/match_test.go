@@ -2,6 +2,7 @@ package transfer_test
 
 import (
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
@@ -416,4 +418,37 @@ func TestOverwrite(t *testing.T) {
 		t.Errorf("%+v, %v", res, err)
 	}
 	differ(t, content(t, export(t, f.Pool, exporter.Selection{Level: exportformat.RoomDirectory})), before)
+}
+
+// Compliance files have the messages that the old server has removed.
+func TestComplianceFilesShowReadersNothingNew(t *testing.T) {
+	f := newFirm(t)
+	f.must(wrote(by("ann", 1), "Ann", directoryID(1), true), by("ann", 1))
+	const newRoom = event.RoomID("00000000-0000-4000-8000-0000000000c1")
+	inNewRoom := by("ann", 3)
+	inNewRoom.Room = newRoom
+	rows := []any{&exportformat.Category{ID: importids.LyncXMLCategory, Name: "Compliance files", ChatHistory: true}}
+	for id, name := range map[event.RoomID]string{oldRoom: "Desk", newRoom: "Gone"} {
+		rows = append(rows, &exportformat.Room{ID: id, Name: name, Category: importids.LyncXMLCategory,
+			Type: event.RoomNormal, Privacy: event.PrivacySecret, Invitations: event.InvitationsInherit})
+	}
+	content, err := io.ReadAll(converted(t, append(rows, by("ann", 1), by("ann", 2), inNewRoom)...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, added := range []int{2, 0} {
+		res := f.load(rewrite(t, slices.Collect(strings.Lines(string(content))), func(row map[string]any) {
+			if row["row"] == exportformat.RowHeader {
+				row["converted_from"], row["no_rights"] = "lyncxml", true
+			}
+		}))
+		if res.Added != added || !tells(res, "only auditors", "2 in Desk") {
+			t.Errorf("want %d added: %+v", added, res)
+		}
+	}
+	for room, want := range map[event.RoomID]uint64{oldRoom: 1, newRoom: 3} {
+		if shown, err := f.History(t.Context(), room, 1, 100); err != nil || len(shown) != 1 || shown[0].ID != want {
+			t.Errorf("the history has %+v, %v; want only message %d", shown, err, want)
+		}
+	}
 }

@@ -166,8 +166,15 @@ type (
 
 		Hidden bool `json:"hidden,omitempty" doc:"from users; it stays so"`
 
+		VersionOf *FirstVersion `json:"version_of,omitempty" doc:"in a hidden older version of a message"`
+
 		// Forwards is nil if the importing pool is to judge the links to messages, and empty if none counts.
 		Forwards []Original `json:"forwards,omitzero" doc:"the links that count; missing: rights at the import decide"`
+	}
+	// FirstVersion is the first version of a message.
+	FirstVersion struct {
+		MessageID uint64 `json:"message_id"`
+		PostedAt  string `json:"posted_at" doc:"RFC 3339, nanoseconds"`
 	}
 	// Original is a message that a forward links to, by its first version.
 	Original struct {

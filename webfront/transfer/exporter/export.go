@@ -255,6 +255,9 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 		}
 		row := e.message(r.ID, m)
 		row.Bot, row.Forwards = m.Bot, e.originalsOf(r.ID, id, m)
+		if row.VersionOf, err = e.versionOf(ctx, r.ID, m); err != nil {
+			return err
+		}
 		if err := annotate(id, m, &row); err != nil {
 			return err
 		}

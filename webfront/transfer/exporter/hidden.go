@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -17,6 +18,19 @@ func (e *exporter) one(ctx context.Context, room event.RoomID, id uint64) ([]his
 		return e.sel.Hidden(ctx, room, id, id)
 	}
 	return list, err
+}
+
+// versionOf names the message of a hidden older version. It is nil for other messages, and if that message is gone.
+func (e *exporter) versionOf(ctx context.Context, room event.RoomID, m *history.Message,
+) (*exportformat.FirstVersion, error) {
+	if m.VersionOf == 0 {
+		return nil, nil
+	}
+	first, err := e.one(ctx, room, m.VersionOf)
+	if len(first) == 0 {
+		return nil, err
+	}
+	return &exportformat.FirstVersion{MessageID: first[0].IDInFile(), PostedAt: e.date(first[0].Place().At)}, err
 }
 
 // HiddenByID yields the hidden messages of a room in the order of their ids. It reads one page of ids at a time.

@@ -70,10 +70,14 @@ func (r *reactionReader) to(id uint64, address func(history.Reactor) event.Princ
 	for _, reactor := range reactors {
 		if i := sum.Find(reactor.Emoji); i >= 0 { // otherwise it has come just now
 			list[i].By = append(list[i].By, address(reactor))
+			if reactor.Bot {
+				list[i].Bots = append(list[i].Bots, address(reactor))
+			}
 		}
 	}
 	for i := range list {
-		list[i] = event.Reaction{Emoji: sum.Counts[i].Emoji, By: exportformat.Ordered(list[i].By)}
+		list[i] = event.Reaction{Emoji: sum.Counts[i].Emoji, By: exportformat.Ordered(list[i].By),
+			Bots: exportformat.Ordered(list[i].Bots)}
 	}
 	return slices.DeleteFunc(list, func(one event.Reaction) bool { return len(one.By) == 0 }), err
 }

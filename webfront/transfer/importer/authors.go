@@ -66,8 +66,10 @@ func (x *person) under(s *chat.State, at event.Time) (found event.Principal) {
 func (p *pass) attribute(ctx context.Context, m *chat.ImportedMessage) (err error) {
 	m.Author, err = p.author(ctx, m.Author, m.PostedAt)
 	for _, r := range m.Reactions {
-		for i := 0; i < len(r.By) && err == nil; i++ {
-			r.By[i], err = p.author(ctx, r.By[i], m.PostedAt)
+		for _, addresses := range [][]event.Principal{r.By, r.Bots} {
+			for i := 0; i < len(addresses) && err == nil; i++ {
+				addresses[i], err = p.author(ctx, addresses[i], m.PostedAt)
+			}
 		}
 	}
 	return err

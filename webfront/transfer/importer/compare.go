@@ -220,7 +220,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 	}
 	c.ofSource, c.ofPool = c.ofSource[:0], c.ofPool[:0]
 	var unlike []chat.ImportedMessage
-	days := c.named.Retention(b.room)
+	days, hidesNew := c.named.Retention(b.room), c.hidesNewMessages(c.named, b.room)
 	due := c.t.Now() - event.Time(days)*event.Time(24*time.Hour)
 	for i := range b.list {
 		m := &b.list[i]
@@ -252,6 +252,10 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		if superseded[i] && len(copies) == 0 {
 			m.Hidden = true
 			c.noteMessage(r, m, "its correction or withdrawal was imported first, so only auditors see it", false)
+		}
+		if !m.Hidden && len(copies) == 0 && hidesNew {
+			m.Hidden = true
+			c.noteMessage(r, m, whyMayBeRemoved, false)
 		}
 		if !m.Hidden || len(copies) > 0 {
 			c.ofSource = r.source.add(c.ofSource, who, m.Title, m.Text)

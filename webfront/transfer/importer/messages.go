@@ -65,6 +65,10 @@ func importedMessage(v *exportformat.Message) (m chat.ImportedMessage, err error
 		m.Replaces = event.Replaced{MessageID: x.MessageID, First: x.First, Withdrawn: x.Withdrawn}
 		m.Replaces.At, err = postedAt(x.PostedAt)
 	}
+	if err == nil && v.VersionOf != nil {
+		m.VersionOfInFile.MessageID = v.VersionOf.MessageID
+		m.VersionOfInFile.At, err = postedAt(v.VersionOf.PostedAt)
+	}
 	if err == nil {
 		err = annotate(v, &m)
 	}
@@ -107,6 +111,10 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 		return nil
 	}
 	p.versions.apply(room, &m)
+	m.Hidden = m.Hidden || p.hidesNewMessages(p.now(), room)
+	if !p.now().Uses(event.Format08) { // for a leader of release 0.7; a removal then asks about the message
+		m.VersionOfInFile = event.Answered{}
+	}
 	if v.Forwards != nil && p.now().Uses(event.Format08) { // a leader of release 0.7 could not read the command
 		m.Judged = true
 		for _, original := range v.Forwards {
@@ -299,7 +307,7 @@ func hasHoldByAuthor(s *chat.State) bool {
 // reactionBytes returns the size of the reactions of a message in a command.
 func reactionBytes(m *chat.ImportedMessage) (n int) {
 	for _, r := range m.Reactions {
-		for _, by := range r.By {
+		for _, by := range slices.Concat(r.By, r.Bots) {
 			n += len(by) + 2
 		}
 	}

@@ -107,7 +107,8 @@ func (a *archive) read(ctx context.Context, source string) error {
 		}
 	}
 	w.Note("compliance files do not say who may enter a room: new rooms are secret and have no members, and authors get no accounts")
-	w.Note("compliance files also have messages that were removed later, and those of rooms without history: whoever may read a room will see them")
+	w.Note("compliance files also have messages that were removed later, and those of rooms without history: " +
+		"existing rooms get new messages hidden from users, but members whom you add to a new room see all")
 	return nil
 }
 

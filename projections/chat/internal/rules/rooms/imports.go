@@ -64,6 +64,9 @@ type ImportedMessage struct {
 
 	VersionOf uint64 // with Hidden: as in the event, an id of the room
 
+	// VersionOfInFile is VersionOf with the id and the time of the file. Sift or the numbering find the id in the room.
+	VersionOfInFile event.Answered
+
 	// Judged says that the other pool has recorded which links count: those to Originals, of which only the rooms and
 	// ids matter. Otherwise the rights at the import decide.
 	Judged    bool
@@ -95,6 +98,7 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	wire.Uint(c, 69, &m.VersionOf)
 	c.Bool(70, &m.Judged)
 	wire.Subs(c, 71, &m.Originals, (*event.Original).Code)
+	c.Sub(72, m.VersionOfInFile.Code)
 }
 
 // ImportMessages decides one step of an import. If another import has changed the room since the caller compared the
@@ -139,7 +143,8 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 		case f != nil:
 			f.Room = c.Room
 			bad.Add(i, f)
-		case m.VersionOf != 0 && (!m.Hidden || m.Replaces.Any() || m.VersionOf > t.LastMessage):
+		case m.VersionOf > t.LastMessage,
+			(m.VersionOf != 0 || m.VersionOfInFile.MessageID != 0) && (!m.Hidden || m.Replaces.Any()):
 			const text = "message %d: an older version must be hidden, replace nothing, and name a message of the room"
 			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, text, m.ID))
 		case !c.Sifted && m.ID <= before:
@@ -193,6 +198,9 @@ type numbering struct {
 // number turns the ids of the file in an event into those of the room.
 func (n *numbering) number(e *event.MessageImported, m *ImportedMessage) {
 	keeps := func() bool { return !n.renumber && m.ID > n.last && m.ID <= state.MaxKeptID }
+	if first := n.given[version{m.VersionOfInFile.MessageID, m.VersionOfInFile.At}]; first != nil {
+		e.VersionOf = first.MessageID
+	}
 	r := &e.Replaces
 	earlier := n.given[version{r.MessageID, r.At}]
 	if earlier == nil && m.LacksEarlier {

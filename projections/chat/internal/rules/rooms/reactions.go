@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"regexp"
+	"slices"
 
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
@@ -117,6 +118,17 @@ func (d Decider) annotating(what, rule string, room event.RoomID, to *Target) (s
 	return rights, err
 }
 
+func hasOnlyBotsThatReacted(r event.Reaction) bool {
+	if len(r.Bots) == 0 {
+		return true
+	}
+	reactors := slices.Sorted(slices.Values(r.By))
+	return len(r.Bots) <= len(r.By) && !slices.ContainsFunc(r.Bots, func(bot event.Principal) bool {
+		_, reacted := slices.BinarySearch(reactors, bot)
+		return !reacted
+	})
+}
+
 // checkAnnotations refuses invalid reactions and pins of an imported message.
 func checkAnnotations(m *ImportedMessage) *refusal.Refusal {
 	if m.Replaces.Any() && (m.Pinned || len(m.Reactions) > 0) {
@@ -131,6 +143,10 @@ func checkAnnotations(m *ImportedMessage) *refusal.Refusal {
 			if !plan.IsUser(by) || rules.CheckLine("reaction", string(by), rules.MaxPrincipalBytes) != nil {
 				return refusal.Refuse(refusal.CodeInvalid, "message %d has a reaction by %.60q, which is not an address; use \"sip:user@domain\" in lower case", m.ID, by)
 			}
+		}
+		if !hasOnlyBotsThatReacted(r) {
+			const text = "message %d: bots of the reaction %s has an address that by lacks"
+			return refusal.Refuse(refusal.CodeInvalid, text, m.ID, r.Emoji)
 		}
 	}
 	if len(m.Reactions) > MaxEmoji || total > MaxReactions {
