@@ -103,16 +103,24 @@ func TestEveryCommandIsReached(t *testing.T) {
 	t.Logf("the operations give %d of %d commands", len(accepted), len(all))
 }
 
+// beforeSafeguards are the operations that begin a tour, because a legal hold or a minimum retention would stop their
+// commands. The second change of a feed retires the deliveries of the feed that the first one has added.
+const beforeSafeguards = "feed four-eyes erase-user feed"
+
 // tourOfOperations returns a plan with each quick operation several times. The first round also has the slow ones.
 func tourOfOperations(round int) plan {
 	p := plan{nodes: 1, oracle: "health"}
 	if round == 1 {
 		p.nodes = 3
 	}
+	add := func(o *operation) { p.steps = append(p.steps, step{o, uint64(round*stepsPerSeed + len(p.steps))}) }
+	for name := range strings.FieldsSeq(beforeSafeguards) {
+		add(operationNamed(name))
+	}
 	for pass := range 3 {
 		for _, o := range operations {
 			if !o.slow || round == 1 && pass == 1 {
-				p.steps = append(p.steps, step{o, uint64(round*stepsPerSeed + len(p.steps))})
+				add(o)
 			}
 		}
 	}

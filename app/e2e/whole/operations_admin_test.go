@@ -193,8 +193,20 @@ func removeUser(w *world) {
 	}
 }
 
+// reactToColleague leaves a reaction of a person on a message that does not go with that person.
+func (w *world) reactToColleague(p *person) {
+	colleague := w.somebodyElse(p)
+	if p.browser == nil || colleague.browser == nil {
+		return
+	}
+	if m := w.postIn(w.rooms[0], colleague, ""); m != nil {
+		w.web(p)("PUT /rooms/%s/posts/%d/reactions/🎉", m.room.id, m.id)
+	}
+}
+
 func eraseUser(w *world) {
 	p := pick(w.dice, w.present()...)
+	w.aside(func() { w.reactToColleague(p) })
 	if !w.sendWithPreview("POST /users/%s/erase?reason=asked {}", p.name).OK() {
 		return
 	}
@@ -281,6 +293,8 @@ func createChangeAndRemove(w *world) {
 		`POST /units {"name":"NAME"}`,
 		`PATCH /units/OU=NAME,DC=contoso,DC=test {"description":"a unit"}`,
 		`DELETE /units/OU=NAME,DC=contoso,DC=test`,
+		`POST /groups {"name":"NAME"}`,
+		`DELETE /groups/NAME`,
 		`POST /categories {"name":"NAME"}`,
 		`DELETE /categories/NAME`,
 		`POST /endpoints {"sip_address":"sip:NAME@contoso.test"}`,

@@ -40,7 +40,8 @@ func readAsBot(w *world, m *message) {
 	p := w.somebodyIn(m.room)
 	send := w.as(p, w.botOf(p))
 	send("GET /rooms/%s/%s", m.room.id,
-		pick(w.dice, fmt.Sprint("history?ids=", m.id), fmt.Sprintf("messages/%d/thread", m.id), "members", "pins"))
+		pick(w.dice, fmt.Sprint("history?ids=", m.id), fmt.Sprintf("messages/%d/thread", m.id), "pins"))
+	send("GET /rooms/%s/members", m.room.id)
 	if m.file != nil {
 		send("GET /files/%s/%s", m.file.ID, m.file.Name)
 	}
