@@ -20,6 +20,11 @@ func (w *world) somebodyDispensable() *person {
 	return pick(w.dice, w.present()[2:]...)
 }
 
+// somebodyOrGroup returns the name of a person or of a group, for a safeguard.
+func (w *world) somebodyOrGroup() string {
+	return pick(w.dice, pick(w.dice, w.present()...).name, "group:"+pick(w.dice, groups...))
+}
+
 // someFormerName returns a name that a guest, or one of the staff, has given up.
 func (w *world) someFormerName(ofGuest bool) string {
 	isOfOther := func(name string) bool { return strings.Contains(name, "@") != ofGuest }
@@ -88,7 +93,7 @@ func (w *world) textWith(unique *word) string {
 
 // addMessage notes a message that the pool has accepted.
 func (w *world) addMessage(text *word, r *room, author *person, id uint64) *message {
-	m := &message{room: r, author: author, id: id}
+	m := &message{room: r, author: author, id: id, posted: w.pool.Now()}
 	w.messages = append(w.messages, m)
 	w.addVersion(m, text, id)
 	return m

@@ -17,6 +17,7 @@ type progress struct{ hasDone, isHeldUp bool }
 // perform runs a step, and then the oracles that look at each step.
 func (w *world) perform(s step) (succeeded bool) {
 	w.step, w.dice, w.wordCount, w.actor, w.progress = s, &dice{step: s.number}, 0, nil, progress{}
+	w.intent, w.pool.ConfirmsLoss = intent{onlyChats: !s.operation.through.changesRights()}, w.confirmsLoss
 	w.result.steps = append(w.result.steps, s)
 	w.result.trace = append(w.result.trace, s.String()+"\n")
 	w.reconnect()

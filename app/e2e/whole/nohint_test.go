@@ -11,6 +11,7 @@ import (
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/sipfront/siptest"
+	"parley/sipfront/xccos"
 )
 
 // hintScene is a pool in whose room Research Ann and Cat have written, and Bob reads.
@@ -38,6 +39,7 @@ func newHintScene(t *testing.T, name string) *hintScene {
 		s.pool.MoveClock(time.Duration(hours) * time.Hour)
 		s.pool.AwaitClock()
 	}
+	bob.Must(`PUT /me/topic-feeds/notes {"name":"Notes","query":"note"}`)
 	passHours((24 + 18 - s.pool.Now().Hour()) % 24) // until the evening
 	root := s.post("bob", room, "note heron")
 	s.reported = s.post("ann", room, "note falcon @bob")
@@ -67,34 +69,41 @@ func newHintScene(t *testing.T, name string) *hintScene {
 }
 
 // ofThePool matches what differs between any two pools: positions in the log, times and random ids.
-var ofThePool = regexp.MustCompile(`"(offset|revision|as_of)":\d+|\d{4}-\d\d-\d\dT[\d:.]+Z`)
+var ofThePool = regexp.MustCompile(`"(offset|revision|as_of|seen)":\d+|\d{4}-\d\d-\d\dT[\d:.]+Z`)
 
 // colleagueSees returns what Bob gets, by request.
 func (s *hintScene) colleagueSees() map[string]string {
 	s.pool.AwaitProjections()
 	ids := strings.NewReplacer(s.research, "RESEARCH", s.sales, "SALES", s.file.ID, "FILE")
 	seen := map[string]string{}
-	for _, path := range []string{
+	read := func(name string, client *pooltest.Client, paths ...string) {
+		for _, path := range paths {
+			reply := client.Do("GET %s", strings.NewReplacer("RESEARCH", s.research, "FILE", s.file.ID).Replace(path))
+			seen[name+path] = fmt.Sprint(reply.Status, " ", ofThePool.ReplaceAllString(ids.Replace(reply.Text), ""))
+		}
+	}
+	read("the web client's ", s.browsers["bob"],
 		"/rooms/RESEARCH/history", "/rooms/RESEARCH/history?fold=true", "/rooms/RESEARCH/history?before=4&limit=2",
 		"/rooms/RESEARCH/posts?ids=1,2,3,4,5,6,7,8,9,10", "/rooms/RESEARCH/posts?at=2000-01-01T00:00:00Z",
 		"/rooms/RESEARCH/posts/1/thread", "/threads", "/mentions", "/messages?text=note",
-		"/messages?text=falcon", "/messages?text=osprey", "/files/FILE/note.txt",
-	} {
-		real := strings.NewReplacer("RESEARCH", s.research, "FILE", s.file.ID).Replace(path)
-		reply := s.browsers["bob"].Do("GET %s", real)
-		seen[path] = fmt.Sprint(reply.Status, " ", ofThePool.ReplaceAllString(ids.Replace(reply.Text), ""))
-	}
-	room := pooltest.Decode[struct {
+		"/messages?text=falcon", "/messages?text=osprey", "/files/FILE/note.txt", "/messages?topic_feed=notes")
+	bot, _ := s.pool.Bot(nil, "bob", pooltest.Password, "")
+	read("a bot's ", bot, "/rooms/RESEARCH/history?ids=1,2,3,4,5,6,7,8,9,10",
+		"/rooms/RESEARCH/messages/1/thread", "/rooms/RESEARCH/pins", "/files/FILE/note.txt")
+	research := pooltest.Decode[struct {
 		Room struct {
 			readMarker
 			Pins []uint64
 		}
 	}](s.t, s.browsers["bob"].Must("GET /rooms/%s/members", s.research)).Room
-	seen["the room"] = ids.Replace(fmt.Sprintf("%+v", room))
+	seen["the room"] = ids.Replace(fmt.Sprintf("%+v", research))
 	chatClient := s.pool.Device(s.pool.Nodes[0], siptest.Options{User: "bob"})
 	defer chatClient.Received.Close()
 	chatClient.OpenChat()
 	chatClient.CatchUp(pooltest.RoomURI(s.research), 1)
+	chatClient.History(pooltest.RoomURI(s.research), 20)
+	search := xccos.BCQ{Text: &xccos.TextQuery{Words: "note"}}
+	chatClient.Try(xccos.CmdBCSearch, historyOf(&room{id: s.research}, search))
 	seen["SIP"] = fmt.Sprint(regexp.MustCompile(`note \w+|[🎉👍🦉]`).FindAllString(chatClient.Received.Text(), -1))
 	return seen
 }
@@ -106,7 +115,7 @@ func TestUsersGetNoHintOfHoldsOrReports(t *testing.T) {
 	reported.pool.NewAdmin("olivia", "compliance-officer")
 	reported.browsers["cat"].Must(`POST /reports {"room":%q,"message":%d,"reason":"harassment"}`,
 		reported.research, reported.reported)
-	compareAfter := func(step string, do func(*hintScene), words ...string) {
+	compareAfter := func(step string, do func(*hintScene), words ...string) map[string]string {
 		t.Helper()
 		do(plain)
 		want := plain.colleagueSees()
@@ -119,8 +128,14 @@ func TestUsersGetNoHintOfHoldsOrReports(t *testing.T) {
 				}
 			}
 		}
+		return want
 	}
-	compareAfter("the posts", func(*hintScene) {}, "heron", "falcon", "osprey", "wren", "🎉", "Pins:[2 6]")
+	first := compareAfter("the posts", func(*hintScene) {}, "heron", "falcon", "osprey", "wren", "🎉", "Pins:[2 6]")
+	for path, got := range first {
+		if strings.Contains(path, "/") && !strings.HasPrefix(got, "200 ") {
+			t.Errorf("%s shows nothing that could differ: %s", path, got)
+		}
+	}
 
 	unexpired := []string{"birch", "alder", "maple", "cedar", "🦉",
 		"-heron", "-falcon", "-kestrel", "-osprey", "-wren", "-robin", "-finch", "-🎉", "Pins:[]", `-"pinned"`}

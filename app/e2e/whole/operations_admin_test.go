@@ -79,9 +79,14 @@ func (m *message) markErased() {
 
 func clearRoom(w *world) {
 	spared, r := pick(w.dice, 0, pooltest.Day), w.someRoom()
-	until := w.pool.Now().Add(-spared).Format(time.RFC3339Nano)
-	cleared := w.sendWithPreview(`POST /rooms/%s/clear {"end_date":%q}`, r.id, until).OK()
-	if cleared && spared == 0 && len(w.holds) == 0 { // it skips held messages that are in no history
+	until := w.pool.Now().Add(-spared)
+	if !w.sendWithPreview(`POST /rooms/%s/clear {"end_date":%q}`, r.id, until.Format(time.RFC3339Nano)).OK() {
+		return
+	}
+	for _, m := range w.messages {
+		m.mayBeGone = m.mayBeGone || m.room == r && !m.posted.After(until)
+	}
+	if spared == 0 && len(w.holds) == 0 { // it skips held messages that are in no history
 		w.markErased(r)
 	}
 }
@@ -251,7 +256,9 @@ func importMessages(w *world) {
 	if w.runWithPreview("data", "import", w.writeFile("old.jsonl", rows)) {
 		w.leavers = append(w.leavers, &person{id: author, name: author})
 	}
-	w.addMessageFromLog(text, nil, before)
+	if m := w.addMessageFromLog(text, nil, before); m != nil {
+		m.posted = time.Time{}
+	}
 }
 
 func importPeople(w *world) {
@@ -311,4 +318,47 @@ func createChangeAndRemove(w *world) {
 	for _, request := range requests {
 		w.sendWithPreview("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("object", w.step.number)))
 	}
+	if !w.isUpgrading() { // the previous release lets it pass
+		w.removeNamedObject()
+	}
+}
+
+// A namedObject has the requests for a new object, and the path and the fields of a safeguard that names it.
+type namedObject struct{ create, remove, safeguard, fields string }
+
+const (
+	newAccount  = `POST /users {"user":"NAME"}`
+	newGroup    = `POST /groups {"name":"NAME"}`
+	newCategory = `POST /categories {"name":"NAME"}`
+	flagging    = `"action":"flag","terms":["absent"],`
+	reviewed    = `"reviewers":{"set":["` + officerAddress + `"]},`
+)
+
+var namedObjects = []namedObject{
+	{newAccount, "DELETE /users/NAME", "/holds/NAME", `"user_uri":["NAME"],"with_rooms":false`},
+	{newAccount, "DELETE /users/NAME", "/content-policies/NAME", flagging + `"user":["NAME"]`},
+	{newAccount, "DELETE /users/NAME", "/supervisions/NAME", reviewed + `"user":["NAME"]`},
+	{newGroup, "DELETE /groups/NAME", "/holds/NAME", `"user_uri":["group:NAME"],"with_rooms":false`},
+	{newGroup, "DELETE /groups/NAME", "/content-policies/NAME", flagging + `"user":["group:NAME"]`},
+	{newGroup, "DELETE /groups/NAME", "/supervisions/NAME", reviewed + `"user":["group:NAME"]`},
+	{newCategory, "DELETE /categories/NAME", "/holds/NAME", `"categories":["NAME"]`},
+	{newCategory, "DELETE /categories/NAME", "/content-policies/NAME", flagging + `"category":["NAME"]`},
+}
+
+// removeNamedObject tries to remove an account, group or category while a safeguard names it, and then afterwards.
+func (w *world) removeNamedObject() {
+	object := pick(w.dice, namedObjects...)
+	send := func(request string) pooltest.Reply {
+		return w.sendWithPreview("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("named", w.step.number)))
+	}
+	if !send(object.create).OK() || !send("PUT "+object.safeguard+" {"+object.fields+"}").OK() {
+		return
+	}
+	w.aside(func() {
+		if send(object.remove).OK() {
+			w.report(lossOracle, namedObjectIsLost, "%+v", object)
+		}
+	})
+	send("DELETE " + object.safeguard)
+	send(object.remove)
 }

@@ -10,6 +10,11 @@ import (
 	"parley/app/e2e/whole/internal/pooltest"
 )
 
+func (w *world) removeSafeguard(path string) {
+	w.nameLoss(path)
+	w.sendWithPreview("DELETE %s", path)
+}
+
 func changeBarrier(w *world) {
 	if !w.admin().Do("GET /walls/Deals").OK() {
 		w.sendWithPreview(`PATCH /groups/West {"members":{"set":[%q]}}`, pick(w.dice, w.present()[1:]...).name)
@@ -18,10 +23,11 @@ func changeBarrier(w *world) {
 	}
 	switch pick(w.dice, "remove", "choose", "choose", "exempt") {
 	case "remove":
-		w.sendWithPreview("DELETE /walls/Deals")
+		w.removeSafeguard("/walls/Deals")
 	case "choose":
 		w.sendWithPreview(`POST /walls/Deals/choose {"side":%q,"all":true}`, pick(w.dice, groups...))
 	case "exempt":
+		w.nameLoss("/walls/Deals")
 		w.sendWithPreview(`PATCH /walls/Deals {"exempt":{%q:[%q]}}`,
 			pick(w.dice, "add", "remove"), w.someNamedRoom().id)
 	}
@@ -76,11 +82,14 @@ func crossBarrier(w *world) {
 	}
 }
 
-// setOrReleaseHold takes an eDiscovery export with the same selection for what a new hold covers.
+// setOrReleaseHold takes an eDiscovery export with the same selection for what a hold covers. Some steps give a hold
+// another custodian, instead of setting a new hold.
 func setOrReleaseHold(w *world) {
 	if name := pick(w.dice, slices.Sorted(maps.Keys(w.holds))...); name != "" && w.dice.oneIn(2) {
+		w.nameLoss("/holds/" + name)
 		if w.runWithPreview("hold", "rm", name, "--reason", "settled") {
 			delete(w.holds, name)
+			delete(w.custodians, name)
 		}
 		return
 	}
@@ -90,6 +99,9 @@ func setOrReleaseHold(w *world) {
 	if kind == "author" && len(w.leavers) > 0 && w.dice.oneIn(2) {
 		p = pick(w.dice, w.leavers...)
 	}
+	if kind != "room" && len(w.custodians) > 0 && w.step.number%4 == 0 { // not by the dice, as in shareFile
+		name = pick(w.dice, slices.Sorted(maps.Keys(w.custodians))...)
+	}
 	switch kind {
 	case "room":
 		fields, selection = fmt.Sprintf(`"rooms":[%q]`, r.id), "room="+r.id
@@ -97,7 +109,10 @@ func setOrReleaseHold(w *world) {
 		fields = fmt.Sprintf(`"user_uri":[%q],"with_rooms":false`, p.name)
 		selection = "with_rooms=false&user=" + p.name
 	case "recipient":
-		fields = fmt.Sprintf(`"user_uri":[%q]%s`, p.name, w.ifPrevious(`,"with_rooms":true`))
+		fields = fmt.Sprintf(`"user_uri":[%q]`, p.name)
+		if !w.servesNewest() || w.custodians[name] != nil { // a change leaves the fields that it omits
+			fields += `,"with_rooms":true`
+		}
 		selection = w.ifPrevious("with_rooms=true&") + "user=" + p.name
 	}
 	if w.sendWithPreview(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
@@ -172,20 +187,25 @@ func (w *world) storedAndShownTo(p *person) []*word {
 func setContentPolicy(w *world) {
 	w.mayBeDelayed = true
 	if action := pick(w.dice, "flag", "flag", "block", ""); action != "" {
-		w.sendWithPreview(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, policyTerm)
+		users, categories := []string{}, []string{}
+		if w.step.number%2 == 0 { // not by the dice, as in shareFile
+			users, categories = pick(w.dice, users, []string{w.somebodyOrGroup()}), w.categories[:1]
+		}
+		w.sendWithPreview(`PUT /content-policies/Gifts {"action":%q,"terms":[%q],"user":%s,"category":%s}`,
+			action, policyTerm, toJSON(users), toJSON(categories))
 	} else {
-		w.sendWithPreview("DELETE /content-policies/Gifts")
+		w.removeSafeguard("/content-policies/Gifts")
 	}
 }
 
 func setSupervision(w *world) {
 	w.mayBeDelayed = true
 	if w.dice.oneIn(3) {
-		w.sendWithPreview("DELETE /supervisions/Desk")
+		w.removeSafeguard("/supervisions/Desk")
 		return
 	}
 	w.sendWithPreview(`PUT /supervisions/Desk {"user":[%q],"reviewers":{"set":[%q]},"sample":"100%%","every":"1d"}`,
-		pick(w.dice, w.present()...).name, officerAddress)
+		w.somebodyOrGroup(), officerAddress)
 }
 
 // review closes the open items of the review queue.
@@ -246,12 +266,13 @@ func changeFeed(w *world) {
 			w.feeds[1], w.pool.Now().Format(time.RFC3339Nano))
 	}
 	w.removeFeeds(1)
-	w.addFeed(pick(w.dice, "csv", "eml", "lyncxml", "actiance"))
+	w.addFeed(pick(w.dice, "csv", "eml", "lyncxml", "actiance"), pick(w.dice, nil, w.categories[:1])...)
 }
 
 // removeFeeds keeps only the first feeds.
 func (w *world) removeFeeds(keep int) {
 	for _, name := range w.feeds[keep:] {
+		w.nameLoss("/feeds/" + name)
 		w.admin().Must("DELETE /feeds/%s", name)
 	}
 	w.feeds = w.feeds[:keep]

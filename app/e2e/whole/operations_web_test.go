@@ -256,4 +256,5 @@ func manageRoom(w *world) {
 	send(`PATCH /rooms/%s {"topic":%q}`, r.id, w.newWord(otherText, r))
 	send(`PUT /rooms/%s/mark {"joined":true}`, r.id)
 	send(`POST /rooms/%s/members {"people":[%q]}`, r.id, colleague.name)
+	w.aside(func() { send(`PATCH /rooms/%s {"category":%q}`, r.id, pick(w.dice, w.categories...)) })
 }

@@ -30,7 +30,7 @@ func (w *world) runWithPreview(arguments ...string) bool {
 	c := previewedChange{request: strings.Join(arguments, " "), before: w.pool.Settle()}
 	preview := w.pool.Run(slices.Concat(arguments, []string{"--what-if", "--json"})...)
 	c.between = w.pool.Head()
-	result := w.run(slices.Concat(arguments, []string{"--force", "--json"})...)
+	result := w.run(slices.Concat(arguments, []string{"--json"})...)
 	c.preview = outcome{preview.OK(), preview.Stdout + preview.Stderr}
 	c.real = outcome{result.OK(), result.Stdout + result.Stderr}
 	w.comparePreview(c)
@@ -48,7 +48,14 @@ type outcome struct {
 	text string
 }
 
+// lacksForce finds the refusal of a loss that is not confirmed. A command of the previous release cannot confirm one.
+var lacksForce = regexp.MustCompile("needs_force|to accept this loss|to confirm the loss")
+
 func (w *world) comparePreview(c previewedChange) {
+	if !c.real.ok && lacksForce.MatchString(c.real.text) {
+		w.checkRefusalChangesNothing(c)
+		return
+	}
 	if !w.asks("preview") {
 		return
 	}

@@ -30,6 +30,7 @@ var oracles = []oracle{
 	{"read markers", afterEachStep, compareReadMarkersWithShown},
 	{"catching up", afterEachStep, compareUnreadWithScreens},
 	{guestOracle, afterEachStep, compareGuestsWithTheirRooms},
+	{lossOracle, afterEachStep, compareLossesWithIntent},
 	{"recovery", duringOperations, nil},
 	{"preview", duringOperations, nil},
 	{filePolicyOracle, duringOperations, nil},
@@ -86,6 +87,7 @@ func (w *world) check() {
 	w.reconnect()
 	w.awaitBackgroundWork()
 	w.ask(atChecks)
+	w.intent.onlyChats = false
 	w.ask(afterEachStep)
 }
 

@@ -222,6 +222,20 @@ var plantedBugs = append([]plantedBug{
 		Name: "a default hold keeps only what its custodians wrote", File: "internal/admin/objects/reach.go",
 		Is: "reach.WithRooms = namesPeople", Becomes: "reach.WithRooms = namesPeople && !BUG",
 	}},
+	{lossOracle, coverageIsLost, "retention#9 retention#12 manage-room#12", planted.Bug{
+		Name: "a manager may move a room to a shorter retention", File: "projections/chat/losses.go",
+		Is: "if d.Trusted {", Becomes: "if d.Trusted || BUG {",
+	}},
+	{lossOracle, coverageIsLost, "retention#9", planted.Bug{
+		Name: "each change of an administrator counts as confirmed", File: "webfront/admin/core/change.go",
+		Is: "o.Unforced = IsUnforced(r)", Becomes: "o.Unforced = IsUnforced(r) && !BUG",
+	}},
+	{lossOracle, messageIsLost, "post#2 clear-room#10", planted.Bug{
+		Name: "clearing a room ignores the end date", File: "webfront/admin/messages.go",
+		Is: "x.whole, x.until = &chat.ClearRoom{",
+		Becomes: `if BUG { until = a.core.Now() }
+			x.whole, x.until = &chat.ClearRoom{`,
+	}},
 	{"lists of holds", "a person's list of holds lacks one", "import-messages#1 hold#9", planted.Bug{
 		Name: "a person's list of holds needs an account", File: "webfront/admin/internal/officer/holds.go",
 		Is: "theirs = append(theirs, s.HoldsOf(who)...)",

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/compliance/adaptertest"
@@ -50,9 +51,11 @@ type world struct {
 	actor     *person // whose client acts in this step
 	wordCount int     // in this step
 	progress  progress
+	intent    intent
 
 	rights       map[right]bool    // what `room why` has answered since the last change of rights
 	views        map[*person]*view // as of the present check
+	coverage     coverage          // as of the last look; nil: there was none
 	mayBeDelayed bool              // a review or a minimum retention may delay an erasure, and the counts conceal that
 }
 
@@ -120,6 +123,9 @@ type message struct {
 	isReply   bool
 	withdrawn bool
 	file      *sharedFile
+
+	posted    time.Time // a moment after the first version; zero: long ago
+	mayBeGone bool      // it has expired, or its room was cleared up to its time
 }
 
 func (m *message) String() string { return m.versions[0].text }
@@ -204,6 +210,9 @@ func newWorld(t testing.TB, p plan, r *result, mailbox *adaptertest.Mailbox) *wo
 	admin.Must(`PATCH /admins/%s {"roles":{"set":["compliance-officer","reviewer"]}}`, officerAddress)
 	w.officerToken = strings.TrimPrefix(w.pool.NewAdmin(officerAddress).Authorization, "Bearer ")
 	w.addFeed("jsonl")
+	if w.asks(lossOracle) && !w.isUpgrading() {
+		w.coverage = w.readCoverage()
+	}
 	return w
 }
 
@@ -263,9 +272,11 @@ func (w *world) roomWithID(id string) *room {
 	return r
 }
 
-func (w *world) addFeed(adapter string) {
+// addFeed adds an archive feed for some categories, or without any for all.
+func (w *world) addFeed(adapter string, categories ...string) {
 	name := fmt.Sprintf("%s%d", adapter, w.step.number)
-	w.admin().Must(`PUT /feeds/%s {"adapter":%q,"every":"0s","options":{"dir":%q}}`, name, adapter, w.t.TempDir())
+	w.admin().Must(`PUT /feeds/%s {"adapter":%q,"every":"0s","options":{"dir":%q},"categories":%s}`,
+		name, adapter, w.t.TempDir(), toJSON(categories))
 	w.feeds = append(w.feeds, name)
 }
 

@@ -29,7 +29,7 @@ func (p *Pool) Run(arguments ...string) Result {
 	p.t.Helper()
 	arguments = append([]string{"--dir", p.Dir}, arguments...)
 	result := p.Exec(p.Program, arguments...)
-	if strings.Contains(result.Stderr, "to accept this loss") {
+	if strings.Contains(result.Stderr, "to accept this loss") && p.confirmsLoss() {
 		return p.Exec(p.Program, append(arguments, "--force")...)
 	}
 	return result

@@ -179,7 +179,7 @@ func (c *Client) Send(request string, headers ...string) Reply {
 		headers = append([]string{"Idempotency-Key", rand.Text()}, headers...)
 	}
 	reply := c.repeatWhileUnavailable(func() Reply { return c.SendOnce(request, headers...) })
-	if strings.Contains(reply.Text, `"code":"needs_force"`) {
+	if strings.Contains(reply.Text, `"code":"needs_force"`) && c.pool.confirmsLoss() {
 		method, path, body := SplitRequest(request)
 		path, query, _ := strings.Cut(path, "?")
 		forced := fmt.Sprintf("%s %s?force=true&%s %s", method, path, query, body)

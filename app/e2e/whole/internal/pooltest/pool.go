@@ -71,10 +71,15 @@ type shared struct {
 	Program string // of the commands
 	Created string // what the command that made the pool has printed
 
+	// ConfirmsLoss, unless nil, decides whether a change that is refused for its loss is repeated with force.
+	ConfirmsLoss func() bool
+
 	options   Options
 	transport *http.Transport
 	clock     *clock
 }
+
+func (p *Pool) confirmsLoss() bool { return p.ConfirmsLoss == nil || p.ConfirmsLoss() }
 
 // New starts a pool, and waits until all its nodes are ready. The nodes end with the test, which fails if one of them
 // has panicked or has ended by itself.
