@@ -77,7 +77,7 @@ type expiry struct {
 	epoch    event.Offset // of the holds
 	room     event.Offset // revision of the room
 	imported uint64
-	kept     int // by violations
+	kept     event.Offset // the sum of the offsets of the violations
 }
 
 // looked describes when a room was read last, and what is left in it.
@@ -143,7 +143,10 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 		return looked{}, err
 	}
 	present := expiry{until: until, epoch: s.Holds().Epoch(), room: room.Revision,
-		imported: s.Holds().Trail(room.ID).Imported, kept: len(violations)}
+		imported: s.Holds().Trail(room.ID).Imported}
+	for _, violation := range violations {
+		present.kept += violation.Offset
+	}
 	if present == before.expiry && before.waiting == 0 {
 		return before, nil
 	}
@@ -212,9 +215,8 @@ func (r *runner) submit(ctx context.Context, c *chat.PurgeMessages) error {
 	if err := r.Guard(); err != nil {
 		return err
 	}
-	guard := reviews.Guard{State: r.Pool.State, ReviewedUpTo: r.Reviewed}
-	isNeeded, err := guard.Submit(ctx, c.Room, c.Last.Offset, func(asOf event.Offset) error {
-		c.AsOf = asOf
+	guard := reviews.Guard{State: r.Pool.State, ReviewedUpTo: r.Reviewed, Violations: r.Violations}
+	isNeeded, err := guard.SubmitPurge(ctx, c, func() error {
 		_, err := r.Pool.Submit(ctx, c)
 		return err
 	})

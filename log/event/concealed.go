@@ -66,7 +66,8 @@ func (e *Envelope) StoredBy() Principal {
 	return e.By
 }
 
-// WithoutOversight returns a copy of a post as its stored bytes and its body have it, if it is concealed.
+// WithoutOversight returns a copy of a post as its stored bytes and its body have it, if it is concealed. The
+// copy lacks Files too.
 func (e *Posted) WithoutOversight() Posted {
 	rest := *e
 	rest.Supervisions, rest.FileToReview, rest.Match, rest.Files = nil, false, nil, nil

@@ -28,9 +28,11 @@ func (d decider) withEffects(out Decision) (_ Decision, err error) {
 		return Decision{}, err
 	}
 	out.Losses = selectEffects(out.Effects, lowersCoverage)
-	if !d.hasApprovals() {
-		out.Result.Lowered = CertainLosses(selectEffects(out.Effects, isLoss))
+	isListed := isLoss
+	if d.hasApprovals() { // Decision.Needs has the others
+		isListed = d.needsConfirmation
 	}
+	out.Result.Lowered = CertainLosses(selectEffects(out.Effects, isListed))
 	return out, nil
 }
 
@@ -98,7 +100,7 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 	case *event.CategoryChanged:
 		return categoryChange(v.Category, &d.State.CategoryTable.Get(v.Category).Info, &v.Info)
 	case *event.PolicyGranted:
-		return d.liftedBans(v)
+		return bansLiftedBy(d.State, v)
 	case *event.PoolResumed:
 		return resumption(v)
 	case *event.HoldSet:

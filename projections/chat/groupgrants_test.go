@@ -230,7 +230,11 @@ func TestASecondPolicyLiftsNoBanUnasked(t *testing.T) {
 		if err == nil || AsRefusal(err).Code != CodeNeedsForce || !strings.Contains(err.Error(), "policy user:off") {
 			t.Errorf("a grant to %s after a ban of %s: %v", allowed, banned, err)
 		}
+		before := a.s.Clone()
 		a.must(confirmed, a.step("on:"+allowed))
+		if _, err := JudgeImport(&unasked, before, a.s, a.s.At()); err == nil {
+			t.Errorf("an import can grant chat to %s after a ban of %s", allowed, banned)
+		}
 		for _, verb := range []string{"off:", "none:", "on:"} {
 			a.must(unasked, a.step(verb+banned))
 		}

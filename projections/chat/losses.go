@@ -2,7 +2,6 @@ package chat
 
 import (
 	"fmt"
-	"slices"
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/rules/effect"
@@ -45,15 +44,12 @@ func (d decider) refuseUsersLoss(out Decision) (Decision, error) {
 	return out, nil
 }
 
-// refuseUnforcedLoss refuses the losses that an administrator has not confirmed. An approval counts as a confirmation.
+// refuseUnforcedLoss refuses the losses that an administrator has not confirmed.
 func (d decider) refuseUnforcedLoss(out Decision) (Decision, error) {
 	if !d.Unforced || d.Env.Trial {
 		return out, nil
 	}
-	losses := selectEffects(out.Effects, func(e effect.Effect) bool {
-		needsApproval := d.hasApprovals() && e.NeedsApproval()
-		return needsForce(e) && !needsApproval
-	})
+	losses := selectEffects(out.Effects, d.needsConfirmation)
 	if len(losses) == 0 {
 		return out, nil
 	}
@@ -63,28 +59,10 @@ func (d decider) refuseUnforcedLoss(out Decision) (Decision, error) {
 	return Decision{}, RefuseUnforced(d.By, wordsOf(losses))
 }
 
-// liftedBans returns the effect of a grant that allows chat to somebody to whom another grant forbids it. Granting no
-// policy is the way to lift a ban, and a pool that forbids chat by default bans nobody.
-func (d decider) liftedBans(granted *event.PolicyGranted) effect.Effect {
-	book := &d.State.Book
-	if next, exists := book.Policy(granted.Scope); !exists || !next.Info.Enabled {
-		return effect.Effect{}
-	}
-	var bans []string
-	for _, grantee := range granted.Grantees() {
-		banned := grantee
-		if d.State.Dir.User(grantee) != nil {
-			banned = book.Choose(grantee).Grantee
-		}
-		if ban, exists := book.Policy(book.Granted(banned)); exists && !ban.Info.Enabled {
-			bans = append(bans, fmt.Sprintf("policy %s forbids it to %s", ban.Scope, d.State.Called(banned)))
-		}
-	}
-	if len(bans) == 0 {
-		return effect.Effect{}
-	}
-	return effect.OnPool(effect.LiftBan).
-		Described("%s", coverage.Because("allow chat in spite of a ban", slices.Compact(bans)))
+// needsConfirmation reports whether an effect needs force, and needs no approval, which would confirm it.
+func (d decider) needsConfirmation(e effect.Effect) bool {
+	needsApproval := d.hasApprovals() && e.NeedsApproval()
+	return needsForce(e) && !needsApproval
 }
 
 func needsForce(e effect.Effect) bool { return e.Kind.NeedsForce() }
@@ -116,7 +94,7 @@ func JudgeImport(by *Origin, before, after *State, now event.Time) (warnings []s
 			losses = append(losses, categoryChange(category.ID, &old.Info, &category.Info))
 		}
 	}
-	losses = selectEffects(losses, isLoss)
+	losses = selectEffects(append(losses, bansLiftedBetween(&before.state, &after.state)), isLoss)
 	if unforced := selectEffects(losses, needsForce); by.Unforced && len(unforced) > 0 {
 		return nil, RefuseUnforced(by.By, wordsOf(unforced))
 	}

@@ -21,7 +21,7 @@ var withoutRow = map[string]string{
 		"Replaced.MessageID Replaced.Offset Replaced.At Replaced.First",
 	"it follows from a setting of the room":      "Posted.Unlogged",
 	"only Microsoft's clients write and show it": "Posted.RTF",
-	"no client gets it":                          "Posted.Supervisions Posted.FileToReview Posted.Match",
+	"no client gets it":                          "Posted.Supervisions Posted.FileToReview Posted.Match Posted.Files",
 	"an import adds it to the history":           "event.MessageImported",
 	"it belongs to no conversation":              "event.ProfileSet",
 	"it says who is in the room":                 "notices.Joined notices.Left",

@@ -62,6 +62,17 @@ func TestViolationKeepsOnlyItsMessageUntilItsRelease(t *testing.T) {
 	}
 }
 
+func TestPurgeNoticesAViolationRecordedMeanwhile(t *testing.T) {
+	for query := 1; query <= 3; query++ { // two for the plan, and one just before the purge
+		p := expiredPlace(t)
+		report := p.reportAlice(2, "why")
+		p.closeWithNote(report, "harmless")
+		p.reportAfterQuery(query, func() { p.closeAs(event.VerdictViolation, report, "not harmless") })
+		p.purge("", "{}")
+		p.has("two")
+	}
+}
+
 func TestViolationShowsWhoReleasedIt(t *testing.T) {
 	s := newSupervised(t)
 	item := s.write("alice", chat.Post{Text: "rude"})

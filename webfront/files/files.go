@@ -63,7 +63,7 @@ type Config struct {
 	Settled func(context.Context) error
 	// Keeps returns what legal holds keep in a room; nil: nothing.
 	Keeps func(event.RoomID) []event.Keep
-	// InReview reports whether an open review item is about a file; nil: none is. Such a file stays although it was
+	// InReview reports whether a review needs a file; nil: none is. Such a file stays although it was
 	// never posted.
 	InReview func(context.Context, *files.File) (bool, error)
 	// Withheld returns the files whose contents stay after their removal, because an archive lacks them; nil: none.

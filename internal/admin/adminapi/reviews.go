@@ -29,7 +29,7 @@ type ReviewItem struct {
 	Due         string          `json:"due"`
 	Overdue     bool            `json:"overdue"`
 	BulkAllowed bool            `json:"bulk_allowed" doc:"it can be closed together with other items"`
-	Kept        bool            `json:"kept" doc:"a violation keeps the text until an officer releases it"`
+	Kept        bool            `json:"kept" doc:"a violation keeps what is left of the text until its release"`
 
 	Policies      []string        `json:"policies,omitempty" doc:"content policies that match; erased with the text"`
 	Verdicts      []ReviewVerdict `json:"verdicts" doc:"oldest first; the last one counts"`

@@ -91,19 +91,22 @@ func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, n
 func (e *Env) planWithout(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time,
 	receipts event.Offset, isGone messageTest,
 ) (retention.Plan, error) {
+	lacksMessages := false
+	lacks := func(offset event.Offset, by event.Principal, at event.Time) bool {
+		gone := isGone(offset, by, at)
+		lacksMessages = lacksMessages || gone
+		return gone
+	}
 	logged := func(ctx context.Context, id event.RoomID, first, last uint64) ([]history.Message, error) {
 		page, err := e.History(ctx, id, first, last)
-		gone := func(m history.Message) bool { return isGone(m.Offset, m.By, m.At) }
+		gone := func(m history.Message) bool { return lacks(m.Offset, m.By, m.At) }
 		return slices.DeleteFunc(slices.Clone(page), gone), err
 	}
-	lacksUnlogged := false
 	unlogged := func(ctx context.Context, s *chat.State, id event.RoomID,
 		visit func(event.Offset, event.Principal, event.Time),
 	) error {
 		return e.Traces.VisitUnlogged(ctx, s, id, func(offset event.Offset, by event.Principal, at event.Time) {
-			if isGone(offset, by, at) {
-				lacksUnlogged = true
-			} else {
+			if !lacks(offset, by, at) {
 				visit(offset, by, at)
 			}
 		})
@@ -113,7 +116,7 @@ func (e *Env) planWithout(ctx context.Context, s *chat.State, room chat.Room, no
 		return plan, err
 	}
 	err = plan.CountUnlogged(ctx, s, room.ID, receipts, unlogged)
-	if lacksUnlogged && plan.Due+plan.Waiting == 0 {
+	if lacksMessages && plan.Due+plan.Waiting == 0 {
 		plan.Unseen, plan.Commands = false, nil
 	}
 	return plan, err
@@ -132,5 +135,8 @@ func (e *Env) sparingReviews(ctx context.Context, s *chat.State, room chat.Room,
 	}
 	narrower, err := retention.LookAt(ctx, s, room, now, plan.Until, limit, e.History, e.Traces.KeptVersions,
 		violations...)
+	if err == nil {
+		err = narrower.CountUnlogged(ctx, s, room.ID, limit, e.Traces.VisitUnlogged)
+	}
 	return narrower.Commands, err
 }

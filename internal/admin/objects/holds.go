@@ -299,7 +299,7 @@ type Purged struct {
 	RetentionDays uint64       `json:"retention_days"`
 	Until         string       `json:"until" doc:"messages up to this time have expired"`
 	Rooms         int          `json:"rooms" doc:"rooms with expired messages"`
-	Messages      int          `json:"messages" doc:"purged messages; those that an open review needs go later"`
+	Messages      int          `json:"messages" doc:"purged messages; those that a review needs go later"`
 	Held          int          `json:"held" doc:"expired messages kept by a legal hold, or by an earlier shortest retention"`
 	Waiting       int          `json:"waiting" doc:"expired messages that wait for a feed"`
 	Offset        event.Offset `json:"offset" doc:"offset of the last event; 0: none"`

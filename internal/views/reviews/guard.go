@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
@@ -16,6 +17,25 @@ type Guard struct {
 	State func() *chat.State
 	// ReviewedUpTo is that of a Queue which has all events of State. nil: there are no reviews.
 	ReviewedUpTo func(context.Context, event.RoomID) (event.Offset, error)
+	// Violations returns the messages of a room that violations keep. Only SubmitPurge needs it.
+	Violations func(context.Context, *chat.State, event.RoomID) ([]event.MessageRef, error)
+}
+
+// SubmitPurge is Submit for a purge. It also notices a violation that was recorded after the purge was planned.
+func (g Guard) SubmitPurge(ctx context.Context, purge *chat.PurgeMessages, submit func() error) (bool, error) {
+	hasViolation := false
+	isNeeded, err := g.Submit(ctx, purge.Room, purge.Last.Offset, func(asOf event.Offset) error {
+		violations, err := g.Violations(ctx, g.State(), purge.Room)
+		hasViolation = slices.ContainsFunc(violations, func(m event.MessageRef) bool {
+			return purge.First.Offset <= m.Offset && m.Offset <= purge.Last.Offset
+		})
+		if hasViolation || err != nil {
+			return err
+		}
+		purge.AsOf = asOf
+		return submit()
+	})
+	return isNeeded || hasViolation, err
 }
 
 // Submit calls submit, unless a review needs a text of the room up to the event last. submit puts asOf into its

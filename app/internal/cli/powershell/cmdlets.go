@@ -120,7 +120,7 @@ var Cmdlets = []Cmdlet{
 	{Name: "Get" + policy, Command: "policy get", params: "Identity Filter LocalStore Tenant",
 		sets: identityOrFilter, uses: filtersIdentities, piped: "Identity"},
 	{Name: "Remove" + policy, Command: "policy rm", params: "Identity Force Tenant", piped: "Identity"},
-	{Name: "Grant" + policy, Command: "policy grant", params: "Identity PolicyName DomainController PassThru",
+	{Name: "Grant" + policy, Command: "policy grant", params: "Identity PolicyName DomainController PassThru Force",
 		required: "Identity", positional: "PolicyName", piped: "Identity", run: "Grant-Policy",
 		uses: map[string]use{"Identity": handled("object", "a user's SIP address; a display name, in which * is a "+
 			"wildcard (* alone is all users); the distinguished name of a user, group or organisational unit; "+

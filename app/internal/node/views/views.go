@@ -284,7 +284,7 @@ func (v *Views) ReviewedUpTo(ctx context.Context, room event.RoomID) (event.Offs
 	return v.Reviews.Rows.ReviewedUpTo(room)
 }
 
-// IsUploadInReview reports whether an open review item is about a file that was uploaded to a room that still exists.
+// IsUploadInReview reports whether a review needs a file that was uploaded to a room that still exists.
 func (v *Views) IsUploadInReview(ctx context.Context, file *files.File) (bool, error) {
 	if _, exists := v.State().Room(file.Room); !exists || file.Matched == 0 {
 		return false, nil

@@ -350,13 +350,12 @@ func (a *API) planPurge(r *http.Request, c *objects.PurgeCategory) (objects.Purg
 // purgeUnlessInReview submits a purge, unless a review has come to need one of its messages since it was planned.
 func (a *API) purgeUnlessInReview(ctx context.Context, o chat.Origin, c *chat.PurgeMessages,
 ) (res chat.Outcome, isNeeded bool, err error) {
-	guard := reviews.Guard{State: a.Pool.State}
+	guard := reviews.Guard{State: a.Pool.State, Violations: a.Traces.Violations}
 	if a.Traces != nil {
 		guard.ReviewedUpTo = a.Traces.ReviewedUpTo
 	}
 	part := core.PartOrigin(o, fmt.Sprintf("%s %d to %d", c.Room, c.First.Offset, c.Last.Offset))
-	isNeeded, err = guard.Submit(ctx, c.Room, c.Last.Offset, func(asOf event.Offset) (err error) {
-		c.AsOf = asOf
+	isNeeded, err = guard.SubmitPurge(ctx, c, func() (err error) {
 		res, err = a.Persist(ctx, chat.Request{Origin: part, Command: c})
 		return err
 	})
