@@ -181,6 +181,7 @@ func New(c Config) *Front {
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.counter = topicfeeds.NewCounter(c.Pool, c.Logger)
 	f.hub.Followers = f.followers
+	f.hub.ExpiredUpTo = func(room event.RoomID) event.Time { return gate.ExpiredUpTo(c.Pool, room) }
 	f.viewings.Now = func() event.Time { return f.auth.Now() }
 	if previous != nil {
 		f.background = previous.background

@@ -3,23 +3,33 @@ package browser
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
-func TestTabIsToldOfExpiredMessages(t *testing.T) {
-	h := newHouse(t)
+// expiringPool has one limit for the messages of all rooms.
+type expiringPool struct {
+	Pool
+	until atomic.Int64
+}
+
+func (p *expiringPool) ExpiredUpTo(event.RoomID) event.Time { return event.Time(p.until.Load()) }
+
+func (p *expiringPool) LastExpired(event.RoomID) uint64 { return 0 }
+
+func TestTabIsToldOfExpiredMessagesWithoutAPurge(t *testing.T) {
+	expiring := new(expiringPool)
+	h := newHouse(t, func(c *Config) { expiring.Pool, c.Pool = c.Pool, expiring })
 	lobby := h.rooms["Lobby"]
-	h.changeGeneral(t, func(info *event.CategoryInfo) { info.RetentionDays = 1 })
 	old := h.Must(t, h.inside(t, lobby), &chat.Post{Room: lobby, Text: "old"})
-	h.Advance(48 * time.Hour)
 	alice := h.tab(t).signIn("alice")
 	alice.listenAt("/events?room=" + string(lobby))
-	ref := event.MessageRef{MessageID: old.Result.MessageID, Offset: old.Offset}
-	h.Must(t, root, &chat.PurgeMessages{Room: lobby, First: ref, Last: ref, Until: old.At})
+	h.front.hub.Tick()
+	<-h.front.hub.Routed()
+	expiring.until.Store(int64(old.At))
 	h.front.hub.Tick()
 	if got := alice.want("expired"); got.Room != lobby || !got.Until.Equal(old.At.UTC()) {
 		t.Errorf("the tab is told %+v", got)

@@ -41,7 +41,7 @@ type Told struct {
 	// reports: the user, a compliance officer, can review a new report in the console.
 	// picture: the first of People has another profile picture, or none any more.
 	// presence: the status of each person whom the tab has named with PUT /presence.
-	// expired: retention has removed messages up to Until, unless something keeps them.
+	// expired: the messages up to Until are past their maximum retention.
 	// revised: these messages have changed in a room where a search has found some. Without messages, any may be gone.
 	// topic_matches: messages have arrived in topic feeds. topic_counts: the new matches of all topic feeds.
 	// topic_stale: topic feeds may have other matches than the tab was told.

@@ -3,6 +3,7 @@ package hub
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
 
 	"parley/log/event"
@@ -60,10 +61,7 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 	case *event.MessageImported:
 		h.growth(e.Room).stale = true
 	case *event.MessagesRemoved, *event.MessagesPurged, *event.MessagesHidden:
-		g := h.growth(e.Room)
-		g.Revised, g.Removed, g.stale = 1, true, true
-		h.removals.Add(1)
-		h.noteExpired(e)
+		h.noteRemoval(e.Room)
 	case *event.MessageSearched:
 		h.watchHits(e, ev)
 	case *event.RoomCreated:
@@ -106,18 +104,34 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 	}
 }
 
-// noteExpired tells those who hear a room that retention has removed messages. Other removals have notices.
-func (h *Hub) noteExpired(e *event.Envelope) {
-	purge, ok := e.Event.(*event.MessagesPurged)
-	if !ok || purge.Days == 0 {
+func (h *Hub) noteRemoval(room event.RoomID) {
+	g := h.growth(room)
+	g.Revised, g.Removed, g.stale = 1, true, true
+	h.removals.Add(1)
+}
+
+// noteExpiries tells those who hear a room that more of its messages have expired. It does not go by purges, because
+// a purge that fails to come would reveal a legal hold or a review.
+func (h *Hub) noteExpiries() {
+	if h.ExpiredUpTo == nil {
 		return
 	}
-	for l := range h.hearing.of(e.Room) {
-		d := h.digest(l)
-		if d.Expired == nil {
-			d.Expired = map[event.RoomID]event.Time{}
+	maps.DeleteFunc(h.expired, func(room event.RoomID, _ event.Time) bool { return h.hearing.count(room) == 0 })
+	for room := range h.hearing.sets {
+		before, known := h.expired[room]
+		until := h.ExpiredUpTo(room)
+		h.expired[room] = until
+		if !known || until <= before {
+			continue
 		}
-		d.Expired[e.Room] = max(d.Expired[e.Room], purge.Until)
+		h.noteRemoval(room)
+		for l := range h.hearing.of(room) {
+			d := h.digest(l)
+			if d.Expired == nil {
+				d.Expired = map[event.RoomID]event.Time{}
+			}
+			d.Expired[room], d.requested = until, true
+		}
 	}
 }
 
@@ -224,6 +238,7 @@ func (h *Hub) sendDigests() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.noteRenamed()
+	h.noteExpiries()
 	for room, g := range h.grown {
 		h.noteRevisions(g)
 		for l := range h.watching.of(room) {

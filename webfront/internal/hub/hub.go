@@ -30,6 +30,8 @@ const (
 type Hub struct {
 	// Followers returns who follows the thread of a reply. Set it before the first run; nil: nobody does.
 	Followers threads.FollowersFunc
+	// ExpiredUpTo is that of history.Expiry. Set it before the first tick; nil: nothing expires.
+	ExpiredUpTo func(event.RoomID) event.Time
 
 	node   event.NodeID
 	newest func() *chat.State
@@ -59,6 +61,7 @@ type Hub struct {
 	showing  index[event.RoomID] // those that get the roster of the room
 	grown    map[event.RoomID]*Growth
 	due      map[*Listener]*Digest
+	expired  map[event.RoomID]event.Time // ExpiredUpTo at the last tick, for the rooms that somebody hears
 
 	subscribers  topicfeeds.Subscribers[*Listener]
 	renamed      bool // people have other names or addresses, and no digest has said so
@@ -76,7 +79,8 @@ func New(node event.NodeID, newest func() *chat.State, busy func() bool) *Hub {
 	h := &Hub{
 		node: node, newest: newest, state: newest(),
 		grown: map[event.RoomID]*Growth{}, due: map[*Listener]*Digest{}, reactions: map[event.RoomID]*Notice{},
-		crowds: delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke),
+		expired: map[event.RoomID]event.Time{},
+		crowds:  delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke),
 	}
 	h.rosters = delivery.NewPacer(delivery.Window, busy, h.rosterDue)
 	h.observers = delivery.NewPacer(delivery.Window, busy, h.sendPresence)

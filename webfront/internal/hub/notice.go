@@ -86,7 +86,7 @@ type (
 		Any    bool                  // any other room may have entered or left it too
 		Walled bool                  // a wall may have made them
 
-		Expired map[event.RoomID]event.Time // retention has removed messages up to this time, in rooms that it hears
+		Expired map[event.RoomID]event.Time // messages have expired up to this time, in rooms that it hears
 
 		// For topic feeds.
 		Candidates   []*Notice      // new messages that may match, also of rooms that the user may not read
