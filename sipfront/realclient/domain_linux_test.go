@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -231,10 +232,18 @@ func (d *domain) pool(t *testing.T) *pool {
 	return p
 }
 
-// source returns the command that makes a server at url the directory of a pool. Later options replace earlier ones,
-// but another --url adds a server.
+// source returns the command that makes a server at url the directory of a pool. The options in more replace the
+// defaults, but another --url adds a server.
 func (d *domain) source(t *testing.T, name, url string, more ...string) []string {
 	write(t, d.dir, "password", "Svc-Parley-1\n")
-	return append([]string{"directory", "set", name, "--url", url, "--bind-dn", "CN=parley,CN=Users," + root, "--password-file", filepath.Join(d.dir, "password"),
-		"--base", root, "--ca-file", filepath.Join(d.dir, "cert.pem"), "--every", "0"}, more...)
+	command := []string{"directory", "set", name, "--url", url}
+	for _, option := range [][]string{
+		{"--bind-dn", "CN=parley,CN=Users," + root}, {"--password-file", filepath.Join(d.dir, "password")},
+		{"--base", root}, {"--ca-file", filepath.Join(d.dir, "cert.pem")}, {"--every", "0"},
+	} {
+		if !slices.Contains(more, option[0]) { // a repeated option is refused
+			command = append(command, option...)
+		}
+	}
+	return slices.Concat(command, more)
 }
