@@ -52,9 +52,6 @@ func (r Reviewed) Limit(ctx context.Context, room event.RoomID, upTo event.Offse
 	return min(upTo, reviewed), nil
 }
 
-// Violations returns the messages of a room that violations keep, ascending.
-type Violations func(ctx context.Context, s *chat.State, room event.RoomID) ([]event.MessageRef, error)
-
 // Plan is the result for one room.
 type Plan struct {
 	Until    event.Time // messages up to this time have expired

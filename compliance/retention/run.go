@@ -48,7 +48,7 @@ type Config struct {
 	// Reviewed keeps the messages that reviews need. It must know the events of Pool.State. It may be nil.
 	Reviewed Reviewed
 	// Violations keeps the messages of violations until their release. It may be nil.
-	Violations Violations
+	Violations reviews.ViolationsAfter
 }
 
 // Job returns the row for a node's table of jobs that purges expired messages while the node leads.
@@ -63,7 +63,9 @@ func Job(c Config) jobs.Job {
 		c.Guard = func() error { return nil }
 	}
 	if c.Violations == nil {
-		c.Violations = func(context.Context, *chat.State, event.RoomID) ([]event.MessageRef, error) { return nil, nil }
+		c.Violations = func(context.Context, *chat.State, event.RoomID, event.Offset) ([]event.MessageRef, error) {
+			return nil, nil
+		}
 	}
 	r := &runner{Config: c}
 	return jobs.Job{Name: "retention", Does: "removes expired messages",
@@ -138,7 +140,7 @@ func (r *runner) pass(ctx context.Context) error {
 // waiting for months.
 func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Room, until event.Time) (looked, error) {
 	before := r.rooms[room.ID]
-	violations, err := r.Violations(ctx, s, room.ID)
+	violations, err := r.Violations(ctx, s, room.ID, 0)
 	if err != nil {
 		return looked{}, err
 	}
@@ -176,7 +178,7 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 func (r *runner) plan(
 	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
 ) (Plan, error) {
-	violations, err := r.Violations(ctx, s, room.ID) // after the limit, which has the items that are being closed
+	violations, err := r.Violations(ctx, s, room.ID, 0) // after the limit, which has the items that are being closed
 	if err != nil {
 		return Plan{}, err
 	}
@@ -199,7 +201,7 @@ func (r *runner) purge(
 		return p, err
 	}
 	for _, c := range p.Commands {
-		if err := r.submit(ctx, c); err != nil {
+		if err := r.submit(ctx, c, s.Offset()); err != nil {
 			return p, err
 		}
 	}
@@ -211,12 +213,12 @@ func (r *runner) purge(
 }
 
 // submit asks the guard and the reviews again, because a pass can take minutes.
-func (r *runner) submit(ctx context.Context, c *chat.PurgeMessages) error {
+func (r *runner) submit(ctx context.Context, c *chat.PurgeMessages, planned event.Offset) error {
 	if err := r.Guard(); err != nil {
 		return err
 	}
 	guard := reviews.Guard{State: r.Pool.State, ReviewedUpTo: r.Reviewed, Violations: r.Violations}
-	isNeeded, err := guard.SubmitPurge(ctx, c, func() error {
+	isNeeded, err := guard.SubmitPurge(ctx, c, planned, func() error {
 		_, err := r.Pool.Submit(ctx, c)
 		return err
 	})

@@ -75,6 +75,8 @@ func TestHoldWithRoomsNeedsCustodians(t *testing.T) {
 	if w := f.doUnforced("PUT", "/holds/h", `{"user_uri":["typo","alice"]}`); w.Code != 200 {
 		t.Errorf("a name that was confirmed before: %d %s", w.Code, w.Body)
 	}
+	w := f.doUnforced("PUT", "/holds/h", `{"user_uri":["typo","alcie"]}`)
+	f.expectInAnswer(problemIn(t, w).Effects, "take alice@contoso.test out of legal hold", `custodian "alcie@`)
 }
 
 // A custodian reads a room after its removal has checked the messages, and another request resolves the hold.

@@ -3807,7 +3807,7 @@ components:
           description: its id, such as 1-4711
           type: string
         kept:
-          description: a violation keeps the text until an officer releases it
+          description: a violation keeps what is left of the text until its release
           type: boolean
         matches:
           items:
@@ -5262,7 +5262,7 @@ components:
           format: int64
           type: integer
         messages:
-          description: purged messages; those that an open review needs go later
+          description: purged messages; those that a review needs go later
           format: int64
           type: integer
         offset:
@@ -5727,7 +5727,7 @@ components:
           description: its id, such as 1-4711
           type: string
         kept:
-          description: a violation keeps the text until an officer releases it
+          description: a violation keeps what is left of the text until its release
           type: boolean
         message_id:
           description: the version under review, if the text was posted

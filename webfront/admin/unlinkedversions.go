@@ -63,7 +63,7 @@ func (x *removal) checkUnlinkedVersions(ctx context.Context, w http.ResponseWrit
 		return nil
 	}
 	effect := fmt.Sprintf("leave hidden messages that may be older versions of the removed ones: %d. "+
-		"Read them, and remove those that are, with %s", len(ids), idOption(ids))
+		"Read them with `parley message get`, and add the older versions from %s", len(ids), idOption(ids))
 	if x.o.Unforced && x.approval == nil {
 		return chat.RefuseUnforced(x.o.By, []string{effect})
 	}

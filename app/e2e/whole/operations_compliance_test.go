@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/internal/admin/adminapi"
 )
 
 func (w *world) removeSafeguard(path string) {
@@ -212,10 +213,34 @@ func setSupervision(w *world) {
 func review(w *world) {
 	w.pool.AwaitProjections("reviews")
 	officer := w.officer()
-	for _, open := range pooltest.Decode[[]struct{ Item string }](w.t, officer.Do("GET /review/items")) {
+	for i, open := range pooltest.Decode[[]adminapi.ReviewItem](w.t, officer.Do("GET /review/items")) {
 		officer.Do("GET /review/context?item=%s", url.QueryEscape(open.Item))
-		w.send(officer, `POST /review/close {"items":[%q],"verdict":"no-issue"}`, open.Item)
+		if i == 0 && !w.isUpgrading() {
+			w.confirmAndRelease(&open)
+		} else {
+			w.send(officer, `POST /review/close {"items":[%q],"verdict":"no-issue"}`, open.Item)
+		}
 	}
+}
+
+// confirmAndRelease closes an item as a violation, whose message must stay until the release, even if it has expired.
+func (w *world) confirmAndRelease(item *adminapi.ReviewItem) {
+	w.pool.AwaitErasure() // of what was removed before
+	before := w.storedMessages()
+	if !w.send(w.officer(), `POST /review/close {"items":[%q],"verdict":"violation","note":"seen"}`, item.Item).OK() {
+		return
+	}
+	w.pool.AwaitErasure()
+	after := w.storedMessages()
+	for _, m := range w.messages {
+		if m.room.id != string(item.RoomID) || m.latest != item.MessageID {
+			continue
+		}
+		if judged := m.versions[len(m.versions)-1]; before[judged] && !after[judged] {
+			w.report(lossOracle, violationIsLost, "%s in %s", judged, m.room)
+		}
+	}
+	w.send(w.officer(), "POST /review/items/%s/release {}", item.Item)
 }
 
 // eraseSearches erases the words of a new search, because a removal may have erased those of all earlier ones.

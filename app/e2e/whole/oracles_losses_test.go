@@ -19,6 +19,7 @@ const (
 
 	coverageIsLost    = "a step lowers coverage without naming or confirming that"
 	messageIsLost     = "a message is erased that no step has named, and that has not expired"
+	violationIsLost   = "the message of a violation is erased before its release"
 	refusalChanges    = "a change that is refused for its loss changes something"
 	namedObjectIsLost = "an object is removed although a safeguard names it"
 )

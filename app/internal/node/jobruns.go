@@ -52,7 +52,7 @@ func (n *Node) retentionJob() jobs.Job {
 	return retention.Job(retention.Config{Pool: n.agent, History: n.views.History, Slowest: n.purgeableUpTo,
 		Every: n.cfg.Retention.Every, Now: n.raft.Now, Metrics: m, Logger: n.logger, Guard: n.deletion.Check,
 		ResolveHolds: n.resolveHolds, Unlogged: n.views.Finder.VisitUnlogged, Reviewed: n.views.ReviewedUpTo,
-		KeptVersions: n.views.Finder.KeptVersions, Violations: n.views.Finder.Violations})
+		KeptVersions: n.views.Finder.KeptVersions, Violations: n.views.Finder.ViolationsAfter})
 }
 
 // resolveHolds records what the custodians of holds with rooms received, where that may let the pool delete something.

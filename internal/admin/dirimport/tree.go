@@ -285,7 +285,7 @@ func (in *reading) giveGroup(h *pending) bool {
 	}
 	if i := slices.IndexFunc(row.Members, t.isForeign); i >= 0 && !in.o.Lenient {
 		return in.give(row, &RowError{row.Line, fmt.Errorf("the member %q is in another domain; add its entry to the "+
-			"file, or skip it with --lenient", row.Members[i])})
+			"file, or leave it out of the group with --lenient", row.Members[i])})
 	}
 	if h.memberURL != "" {
 		in.note(row.Line, noteMemberURL, h.memberURL)

@@ -42,6 +42,11 @@ func (w Writer) called(name string) (users []event.Principal, longer bool) {
 	return users, longer
 }
 
+// spans splits a text as the pool will, once it is posted.
+func (w Writer) spans(text string, accounts spans.Accounts) []spans.Span {
+	return w.state.SpansWith(text, accounts, w.state.Offset()+1)
+}
+
 // byAddress returns the shortest mention of an account.
 func (w Writer) byAddress(user event.Principal) string {
 	account, _, _ := strings.Cut(user.Address(), "@")
@@ -58,7 +63,7 @@ func (w Writer) MentionOf(u *chat.User) string {
 	if err != nil || strings.EqualFold(byName, byAddress) {
 		return byAddress
 	}
-	if slices.Equal(spans.Mentioned(spans.Parse(resolved, w.accounts)), []event.Principal{u.URI}) {
+	if slices.Equal(spans.Mentioned(w.spans(resolved, w.accounts)), []event.Principal{u.URI}) {
 		return byName
 	}
 	return byAddress
@@ -70,7 +75,7 @@ func (w Writer) Resolve(text string) (string, error) {
 	if !strings.ContainsAny(text, spans.AtSigns) {
 		return text, nil
 	}
-	all := spans.Parse(text, w.accountsOrNames)
+	all := w.spans(text, w.accountsOrNames)
 	if all == nil {
 		return text, nil
 	}

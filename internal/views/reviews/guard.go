@@ -17,15 +17,19 @@ type Guard struct {
 	State func() *chat.State
 	// ReviewedUpTo is that of a Queue which has all events of State. nil: there are no reviews.
 	ReviewedUpTo func(context.Context, event.RoomID) (event.Offset, error)
-	// Violations returns the messages of a room that violations keep. Only SubmitPurge needs it.
-	Violations func(context.Context, *chat.State, event.RoomID) ([]event.MessageRef, error)
+	// Violations is needed only for SubmitPurge.
+	Violations ViolationsAfter
 }
 
-// SubmitPurge is Submit for a purge. It also notices a violation that was recorded after the purge was planned.
-func (g Guard) SubmitPurge(ctx context.Context, purge *chat.PurgeMessages, submit func() error) (bool, error) {
+// ViolationsAfter returns the messages of a room that the verdicts after an event keep, ascending.
+type ViolationsAfter func(context.Context, *chat.State, event.RoomID, event.Offset) ([]event.MessageRef, error)
+
+// SubmitPurge is Submit for a purge. It also notices a violation that was recorded after the event planned.
+func (g Guard) SubmitPurge(ctx context.Context, purge *chat.PurgeMessages, planned event.Offset, submit func() error,
+) (bool, error) {
 	hasViolation := false
 	isNeeded, err := g.Submit(ctx, purge.Room, purge.Last.Offset, func(asOf event.Offset) error {
-		violations, err := g.Violations(ctx, g.State(), purge.Room)
+		violations, err := g.Violations(ctx, g.State(), purge.Room, planned)
 		hasViolation = slices.ContainsFunc(violations, func(m event.MessageRef) bool {
 			return purge.First.Offset <= m.Offset && m.Offset <= purge.Last.Offset
 		})

@@ -24,8 +24,8 @@ func ReadOperators(q *event.Query) error {
 	const why = `operators and lists work only without --match-clause and --case-sensitive, and in the console with ` +
 		`"All of them"`
 	if q.Match == "" && strings.Contains(strings.TrimSpace(q.Text), "\n") {
-		return chat.Refuse(chat.CodeInvalid, "the filter has several lines, but %s. Add --match-clause or for any "+
-			"of their words, or --match-clause all for all of them", why)
+		return chat.Refuse(chat.CodeInvalid, "the filter has several lines, but %s. For any of their words, add "+
+			"`--match-clause or`; for all of them, add `--match-clause all`", why)
 	}
 	return CheckPlainWords(q.Text, q.Match, why)
 }

@@ -60,8 +60,12 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 		}
 	case *event.MessageImported:
 		h.growth(e.Room).stale = true
-	case *event.MessagesRemoved, *event.MessagesPurged, *event.MessagesHidden:
+	case *event.MessagesRemoved, *event.MessagesHidden:
 		h.noteRemoval(e.Room)
+	case *event.MessagesPurged:
+		if told, known := h.expired[e.Room]; ev.Days == 0 || !known || told < ev.Until {
+			h.noteRemoval(e.Room)
+		}
 	case *event.MessageSearched:
 		h.watchHits(e, ev)
 	case *event.RoomCreated:
@@ -110,28 +114,39 @@ func (h *Hub) noteRemoval(room event.RoomID) {
 	h.removals.Add(1)
 }
 
-// noteExpiries tells those who hear a room that more of its messages have expired. It does not go by purges, because
-// a purge that fails to come would reveal a legal hold or a review.
+// noteExpiries finds the rooms in which more messages have expired. It does not go by purges, because a purge that
+// fails to come would reveal a legal hold or a review.
 func (h *Hub) noteExpiries() {
 	if h.ExpiredUpTo == nil {
 		return
 	}
-	maps.DeleteFunc(h.expired, func(room event.RoomID, _ event.Time) bool { return h.hearing.count(room) == 0 })
-	for room := range h.hearing.sets {
-		before, known := h.expired[room]
-		until := h.ExpiredUpTo(room)
-		h.expired[room] = until
-		if !known || until <= before {
-			continue
-		}
-		h.noteRemoval(room)
-		for l := range h.hearing.of(room) {
-			d := h.digest(l)
-			if d.Expired == nil {
-				d.Expired = map[event.RoomID]event.Time{}
+	maps.DeleteFunc(h.expired, func(room event.RoomID, _ event.Time) bool {
+		return h.watching.count(room) == 0 && h.hearing.count(room) == 0 && h.finding.count(room) == 0
+	})
+	for _, rooms := range []*index[event.RoomID]{&h.watching, &h.hearing, &h.finding} {
+		for room := range rooms.sets {
+			before, known := h.expired[room]
+			until := h.ExpiredUpTo(room)
+			h.expired[room] = until
+			if known && until > before {
+				h.noteExpiry(room, until)
 			}
-			d.Expired[room], d.requested = until, true
 		}
+	}
+}
+
+// noteExpiry requests digests, because messages expire without an event.
+func (h *Hub) noteExpiry(room event.RoomID, until event.Time) {
+	h.noteRemoval(room)
+	for l := range h.finding.of(room) {
+		h.digest(l).requested = true
+	}
+	for l := range h.hearing.of(room) {
+		d := h.digest(l)
+		if d.Expired == nil {
+			d.Expired = map[event.RoomID]event.Time{}
+		}
+		d.Expired[room], d.requested = until, true
 	}
 }
 

@@ -61,7 +61,7 @@ type Hub struct {
 	showing  index[event.RoomID] // those that get the roster of the room
 	grown    map[event.RoomID]*Growth
 	due      map[*Listener]*Digest
-	expired  map[event.RoomID]event.Time // ExpiredUpTo at the last tick, for the rooms that somebody hears
+	expired  map[event.RoomID]event.Time // ExpiredUpTo at the last tick, for the rooms of listeners
 
 	subscribers  topicfeeds.Subscribers[*Listener]
 	renamed      bool // people have other names or addresses, and no digest has said so

@@ -2,6 +2,7 @@
 
 import { el } from "../client/base/dom.js";
 import { badge, count, table, when } from "./parts.js";
+import { forOperators } from "./prose.js";
 import { sentence } from "./request.js";
 
 /**
@@ -51,7 +52,8 @@ const columns = [
   { title: "Last success", cell: (job) => when(job.last_success) },
   {
     title: "Last error",
-    cell: (job) => el("div", {}, when(job.last_failure), el("div", {}, job.last_error && sentence(job.last_error))),
+    cell: ({ last_failure: failure, last_error: error }) =>
+      el("div", {}, when(failure), error && el("div", {}, sentence(error), forOperators(error))),
   },
 ];
 

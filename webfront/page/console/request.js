@@ -228,6 +228,16 @@ const warnings = new WeakMap();
 export const warningsOf = (answer) => warnings.get(answer) ?? [];
 
 /**
+ * havingSeen takes the place of a preview, for warnings that a dialog has shown without one.
+ * @param {string[]} shown @returns {Preview}
+ */
+export function havingSeen(shown) {
+  const preview = {};
+  warnings.set(preview, shown);
+  return preview;
+}
+
+/**
  * unseenWarnings returns those warnings of a change that the user has not read before agreeing to it.
  * @param {object} answer @param {Preview} confirmed
  */

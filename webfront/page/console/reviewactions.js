@@ -4,7 +4,7 @@ import { el } from "../client/base/dom.js";
 import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { badge, banner } from "./parts.js";
-import { at, send } from "./request.js";
+import { at, havingSeen, send } from "./request.js";
 
 /** @typedef {{action: string, name: string, at: string, hold?: string}} Action as in the API */
 
@@ -41,8 +41,10 @@ export const offers = {
  */
 export function takeAction(item, kind) {
   const { label, result, effect } = offers[kind];
+  const warning = kind !== "release" && item.action_warning;
+  const confirmed = havingSeen(warning ? [warning] : []);
   const run = async () => {
-    const { hold } = await send("POST", at`/review/items/${item.item}/${kind}`);
+    const { hold } = await send("POST", at`/review/items/${item.item}/${kind}`, undefined, {}, confirmed);
     item.actions ??= [];
     const latest = item.actions.filter((taken) => taken.hold === hold).at(-1);
     if (!latest?.action.endsWith(result)) {
@@ -51,7 +53,6 @@ export function takeAction(item, kind) {
     item[`may_${kind}`] = false;
     return true;
   };
-  const warning = kind !== "release" && item.action_warning;
   return formDialog(
     `${label}: item ${item.item}`,
     { fields: [], submit: warning ? label + " anyway" : label, danger: kind !== "hold", run },

@@ -112,8 +112,9 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 	}
 	p.versions.apply(room, &m)
 	m.Hidden = m.Hidden || p.hidesNewMessages(p.now(), room)
-	if !p.now().Uses(event.Format08) { // for a leader of release 0.7; a removal then asks about the message
-		m.VersionOfInFile = event.Answered{}
+	if v.VersionOf != nil && !p.now().Uses(event.Format08) { // a leader of release 0.7 would lose the link
+		return p.fault(line, chat.Refuse(chat.CodeConflict,
+			"a hidden older version of a message needs format 0.8: run `parley pool upgrade finish` first"))
 	}
 	if v.Forwards != nil && p.now().Uses(event.Format08) { // a leader of release 0.7 could not read the command
 		m.Judged = true

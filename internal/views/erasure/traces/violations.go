@@ -14,6 +14,12 @@ import (
 // ascending and with all their versions. Ask for it after ReviewedUpTo, so that one of the two answers has an item
 // that is being closed.
 func (f *Finder) Violations(ctx context.Context, s *chat.State, room event.RoomID) ([]event.MessageRef, error) {
+	return f.ViolationsAfter(ctx, s, room, 0)
+}
+
+// ViolationsAfter is Violations for the verdicts after an event. It is quick if there are none.
+func (f *Finder) ViolationsAfter(ctx context.Context, s *chat.State, room event.RoomID, after event.Offset,
+) ([]event.MessageRef, error) {
 	if f == nil || f.Reviews == nil {
 		return nil, nil
 	}
@@ -25,6 +31,7 @@ func (f *Finder) Violations(ctx context.Context, s *chat.State, room event.RoomI
 	if err != nil {
 		return nil, err
 	}
+	items = slices.DeleteFunc(items, func(item reviews.Item) bool { return item.KeptBy <= after })
 	messages, err := f.messagesOf(ctx, s, room, items)
 	if err != nil || len(messages) == 0 {
 		return nil, err

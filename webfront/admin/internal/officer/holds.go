@@ -149,11 +149,12 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		next := s.HoldAfter(name, cmd.Info, cmd.FormerMembers...)
-		if err := checkNewCustodians(s, &o, &next); err != nil {
-			return err
-		}
 		if cmd.Info.Conversations, err = a.Recipients().UnrecordedConversations(r.Context(), s, &next); err != nil {
 			return err
+		}
+		if doubts := unknownCustodians(s, &next); o.Unforced && len(doubts) > 0 {
+			losses := a.UnconfirmedLosses(chat.Request{Origin: o, Command: cmd})
+			return chat.RefuseUnforced(o.By, append(losses, doubts...))
 		}
 		if !s.Uses(event.Format08) && len(cmd.Info.Authors) > 0 && !cmd.Info.KeepsConversations() {
 			core.AddWarning(w, "`parley pool upgrade finish` will widen this hold to what its custodians received; "+
@@ -264,24 +265,20 @@ func (a *API) lookUpReceived(ctx context.Context, name string) {
 	_ = a.ResolveHold(ctx, name) // the leader tries again
 }
 
-// checkNewCustodians refuses an unconfirmed address that the pool does not know. If it is misspelt, the hold keeps
-// nothing of the person who was meant.
-func checkNewCustodians(s *chat.State, o *chat.Origin, next *holds.Hold) error {
+// unknownCustodians returns an effect for each new address that the pool does not know. If it is misspelt, the hold
+// keeps nothing of the person who was meant.
+func unknownCustodians(s *chat.State, next *holds.Hold) (effects []string) {
 	var held []event.Principal
 	if stored, exists := s.Holds().Hold(next.Name); exists && !stored.Released {
 		held = stored.Authors(s.People())
 	}
-	var effects []string
 	for _, who := range next.Authors(s.People()) {
 		if core.IsStranger(s, who) && !slices.Contains(held, who) {
 			effects = append(effects, fmt.Sprintf("name the custodian %q, who has no account in this pool, and keep "+
 				"nothing of the person you mean if that is misspelt", who.Address()))
 		}
 	}
-	if !o.Unforced || len(effects) == 0 {
-		return nil
-	}
-	return chat.RefuseUnforced(o.By, effects)
+	return effects
 }
 
 // leftOutOfHold describes the earlier owners of the custodians' addresses whom a hold does not cover.
@@ -308,13 +305,14 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 	if err := a.ResolveHolds(r.Context()); err != nil {
 		return err
 	}
+	planned := a.Pool.State().Offset()
 	out, cmds, err := a.planPurge(r, c)
 	if err != nil {
 		return err
 	}
 	core.WarnOfWideHolds(w, a.Pool.State())
 	for done := 0; len(cmds) > 0; {
-		res, isNeeded, err := a.purgeUnlessInReview(r.Context(), o, cmds[0])
+		res, isNeeded, err := a.purgeUnlessInReview(r.Context(), o, cmds[0], planned)
 		switch {
 		case isNeeded: // the answer stays that of the first plan, so that it reveals no report
 			_, cmds, err = a.planPurge(r, c)
@@ -348,14 +346,14 @@ func (a *API) planPurge(r *http.Request, c *objects.PurgeCategory) (objects.Purg
 }
 
 // purgeUnlessInReview submits a purge, unless a review has come to need one of its messages since it was planned.
-func (a *API) purgeUnlessInReview(ctx context.Context, o chat.Origin, c *chat.PurgeMessages,
+func (a *API) purgeUnlessInReview(ctx context.Context, o chat.Origin, c *chat.PurgeMessages, planned event.Offset,
 ) (res chat.Outcome, isNeeded bool, err error) {
-	guard := reviews.Guard{State: a.Pool.State, Violations: a.Traces.Violations}
+	guard := reviews.Guard{State: a.Pool.State, Violations: a.Traces.ViolationsAfter}
 	if a.Traces != nil {
 		guard.ReviewedUpTo = a.Traces.ReviewedUpTo
 	}
 	part := core.PartOrigin(o, fmt.Sprintf("%s %d to %d", c.Room, c.First.Offset, c.Last.Offset))
-	isNeeded, err = guard.SubmitPurge(ctx, c, func() (err error) {
+	isNeeded, err = guard.SubmitPurge(ctx, c, planned, func() (err error) {
 		res, err = a.Persist(ctx, chat.Request{Origin: part, Command: c})
 		return err
 	})

@@ -160,7 +160,7 @@ class RoomFiles {
     }
   }
 
-  /** @param {string} until retention has removed messages up to this time */
+  /** @param {string} until messages have expired up to this time */
   expired(until) {
     if ([...this.#messages.values()].some((m) => isUpTo(m, until))) {
       this.#messages.clear();

@@ -525,7 +525,7 @@ export class Timeline {
   }
 
   /**
-   * expired notes that retention has removed messages up to a time. Only the server knows which of them it has kept.
+   * expired notes that the messages up to a time are past their maximum retention.
    * @param {string} until @returns whether the messages must be read again
    */
   expired(until) {

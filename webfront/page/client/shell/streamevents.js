@@ -214,7 +214,7 @@ function applyState(chat, t) {
 }
 
 /**
- * applyExpiry reads the messages again that retention may have removed. Other rooms do that when they are opened.
+ * applyExpiry reads the messages again that may have expired. Other rooms do that when they are opened.
  * @param {Chat} chat @param {Told} t
  */
 async function applyExpiry(chat, t) {

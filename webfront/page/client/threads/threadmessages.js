@@ -30,7 +30,7 @@ export class ThreadMessages {
   /** @type {Message[]} those of later that have arrived during a request, whose answer may lack them */
   #arrivals = [];
   #turn = 0; // an answer to an earlier request may have a text that is removed
-  #expiredUntil = ""; // up to this time, the room's timeline may have replies that retention has removed
+  #expiredUntil = ""; // up to this time, the room's timeline may have replies that have expired
   #requests = 0; // that are on their way
   /** @type {Timeline} has copies of the messages, and applies edits and removals to them */
   #own;

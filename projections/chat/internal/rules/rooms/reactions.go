@@ -145,7 +145,7 @@ func checkAnnotations(m *ImportedMessage) *refusal.Refusal {
 			}
 		}
 		if !hasOnlyBotsThatReacted(r) {
-			const text = "message %d: bots of the reaction %s has an address that by lacks"
+			const text = "message %d: in the reaction %s, the field bots has an address that is not in the field by"
 			return refusal.Refuse(refusal.CodeInvalid, text, m.ID, r.Emoji)
 		}
 	}
