@@ -147,21 +147,25 @@ func (a *Server) checkLossesForOlderLeader(req chat.Request) error {
 	if !req.Unforced || a.Pool.State().Uses(event.Format08) {
 		return nil
 	}
-	if losses := a.UnconfirmedLosses(req); len(losses) > 0 {
+	if losses, _ := a.UnconfirmedLosses(req); len(losses) > 0 {
 		return chat.RefuseUnforced(req.By, losses)
 	}
 	return nil // the leader decides everything else
 }
 
 // UnconfirmedLosses returns the effects for which the rules would ask for force. A handler that asks for force by
-// itself must list them too, because the caller's answer confirms them.
-func (a *Server) UnconfirmedLosses(req chat.Request) []string {
+// itself must list them too, because the caller's answer confirms them. The error is any refusal that hides them.
+func (a *Server) UnconfirmedLosses(req chat.Request) ([]string, error) {
 	env := a.TrialEnv()
 	env.Trial = false // a trial needs no confirmation
-	if _, err := chat.Decide(a.Pool.Scratch(), req, env); err != nil {
-		return chat.AsRefusal(err).Effects
+	_, err := chat.Decide(a.Pool.Scratch(), req, env)
+	if err == nil {
+		return nil, nil
 	}
-	return nil
+	if refusal := chat.AsRefusal(err); refusal.Code == chat.CodeNeedsForce || refusal.Rule == chat.RuleSecond {
+		return refusal.Effects, nil // an approval shows its effects by itself
+	}
+	return nil, err
 }
 
 // CheckRetirement refuses a command that retires deliveries while the node objects. The rules cannot know of that.

@@ -153,7 +153,10 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		if doubts := unknownCustodians(s, &next); o.Unforced && len(doubts) > 0 {
-			losses := a.UnconfirmedLosses(chat.Request{Origin: o, Command: cmd})
+			losses, err := a.UnconfirmedLosses(chat.Request{Origin: o, Command: cmd})
+			if err != nil {
+				return err
+			}
 			return chat.RefuseUnforced(o.By, append(losses, doubts...))
 		}
 		if !s.Uses(event.Format08) && len(cmd.Info.Authors) > 0 && !cmd.Info.KeepsConversations() {
