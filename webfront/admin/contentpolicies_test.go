@@ -197,6 +197,10 @@ func TestBlockedTextsFollowRetention(t *testing.T) {
 	p.eraseLeftovers()
 	p.erased()
 	reviewed = p.head()
+	p.closeAs(event.VerdictViolation, old, "warned")
+	p.eraseLeftovers()
+	p.erased()
+	want[any](p.fixture, 200, "POST", fmt.Sprintf("/review/items/0-%d/release", old), "")
 	p.eraseLeftovers()
 	p.erased(old)
 

@@ -64,6 +64,7 @@ func TestHoldWithRoomsNeedsCustodians(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"with_rooms":true}`)
+	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h?force=true", `{"user_uri":["CN=Bob,DC=other,DC=com"]}`)
 	warning := f.do("PUT", "/holds/h?what_if=true", `{"user_uri":["typo"]}`).Header().Get(adminapi.WarningHeader)
 	if !strings.Contains(warning, "check the spelling") {
 		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)

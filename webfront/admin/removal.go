@@ -409,7 +409,7 @@ func (x *removal) warn(w http.ResponseWriter) {
 	if x.left > 0 {
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(
 			"messages that stay because a legal hold keeps them: %d. "+
-				"They are in no history, only in the log", x.left))
+				"Only officers see them; remove them after the hold's release", x.left))
 	}
 	if x.spared > 0 {
 		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(

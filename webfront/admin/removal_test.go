@@ -219,7 +219,7 @@ func TestRemovalAsksAboutOlderVersionsThatNameNoMessage(t *testing.T) {
 		}
 		p.pool.Must(t, importOrigin, &chat.ImportMessages{Room: p.id, Source: "old.test", Messages: rows})
 		w := p.doUnforced("POST", "/rooms/Desk"+rm, `{"id":1,"remove":true}`)
-		if w.Code != 409 || !strings.Contains(w.Body.String(), `with --id 3"`) {
+		if w.Code != 409 || !strings.Contains(w.Body.String(), `from --id 3"`) {
 			t.Fatalf("without force: %d %s", w.Code, w.Body)
 		}
 		p.takes(answer.taken, answer.route, answer.body)

@@ -33,7 +33,8 @@ func warnOfProtectedSearches(w http.ResponseWriter, protection string, searches 
 		return
 	}
 	const text = "records of searches and reads that keep their words because %s covers them: %d " +
-		"(newest offsets: %s). Once nothing protects them, the pool erases the words by itself"
+		"(newest offsets: %s). Do not report the text as gone until nothing protects them: " +
+		"the pool then erases the words by itself"
 	w.Header().Add(adminapi.WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches)))
 }
 

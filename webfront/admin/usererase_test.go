@@ -145,7 +145,7 @@ func TestUserEraseTakesOnlyThePersonsTexts(t *testing.T) {
 	p.erased(going...)
 	timeline, err := p.pool.Timeline(t.Context())
 	left, readErr := timeline.AllReactions(p.id, ofBob)
-	if err != nil || readErr != nil || fmt.Sprint(left) != "[{👍 [sip:bob@contoso.test]}]" {
+	if err != nil || readErr != nil || fmt.Sprint(left) != "[{👍 [sip:bob@contoso.test] []}]" {
 		t.Errorf("the reactions are %v: %v, %v", left, err, readErr)
 	}
 

@@ -84,4 +84,10 @@ func TestViolationShowsWhoReleasedIt(t *testing.T) {
 	release := fmt.Sprintf("/review/items/%s/release", item)
 	want[adminapi.ItemsReviewed](s.fixture, 200, "POST", release, "", s.officer...)
 	s.wantActions(item, s.officer, "released by officer")
+
+	s.decide(item, "violation", "once more")
+	s.succeeds("DELETE", "/rooms/Lobby", "")
+	if kept := s.listed("status=kept", s.officer); len(kept) > 0 {
+		t.Errorf("items without a text are listed as kept: %v", kept)
+	}
 }

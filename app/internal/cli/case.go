@@ -163,7 +163,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if (withConversations || q.Get(objects.WithRoomsKey) == "true") && len(f.rooms) > 0 {
 			a.Say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
 		}
-		if len(w.Rooms) > max(len(f.rooms), len(userinput.Split(f.rooms))) {
+		if len(f.rooms) > 0 && len(w.Rooms) > max(len(f.rooms), len(userinput.Split(f.rooms))) {
 			a.Say("NOTE: several rooms have or had the same name, so the export has these %d: %s. "+
 				"To get only one of them, give its GUID", len(w.Rooms), w.Rooms)
 		}

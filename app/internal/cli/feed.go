@@ -117,6 +117,9 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c := adminapi.FeedChange{Adapter: changed(cmd, "adapter", adapter), Rooms: listed(cmd, "room", rooms), Categories: listed(cmd, "category", categories),
 			Kinds: listed(cmd, "kind", kinds), Every: changed(cmd, "every", every), MaxEvents: changed(cmd, "max-events", maxEvents), From: changed(cmd, "from", from), Create: create}
+		if encoding != "" && templateFile == "" {
+			return shell.Usagef("feed set: --encoding is that of the file of --template, and has no effect without it")
+		}
 		if c.Template = changed(cmd, "template", ""); templateFile != "" {
 			b, err := os.ReadFile(templateFile)
 			if err != nil {

@@ -208,10 +208,13 @@ func Author(s *chat.State, name string) (event.Principal, error) {
 		return p, err
 	}
 	found := peopleCalled(s, name)
-	switch len(found) {
-	case 0:
+	switch {
+	case len(found) == 0 && strings.Contains(name, "="):
+		return "", chat.Refuse(chat.CodeInvalid,
+			"%q looks like a distinguished name: give a person's address, or a group as group:NAME", name)
+	case len(found) == 0:
 		return p, err
-	case 1:
+	case len(found) == 1:
 		return found[0], nil
 	}
 	return "", chat.Refuse(chat.CodeInvalid, "%q can mean %q: use the address", name, found)

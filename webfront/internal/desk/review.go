@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"slices"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/views/reviews"
@@ -65,7 +66,6 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 		Status: statusOf(item), Verdict: item.Verdict, RoomID: item.Room, MessageID: item.MessageID,
 		Author: author.By, AuthorName: author.Name, At: item.WrittenAt.String(),
 		Due: item.Due.String(), Overdue: item.IsOverdue(r.Now), BulkAllowed: !item.NeedsOwnVerdict(),
-		Kept: item.KeptBy != 0,
 	}
 	if item.Room != "" {
 		r.names.Desk = r.Desk
@@ -89,7 +89,12 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 	out.MessageID = file.messageOr(item).MessageID
 	out.Actions, err = r.actionsOn(ctx, file.messageOr(item))
 	out.ActionSummary = kindsOfActions(out.Actions)
+	out.Kept = item.KeptBy != 0 && !slices.ContainsFunc(out.Actions, erasesText)
 	return out, err
+}
+
+func erasesText(action adminapi.ReviewAction) bool {
+	return slices.Contains([]string{"removed", "replaced", "expired"}, action.Action)
 }
 
 func sourcesOf(item *reviews.Item) []string {

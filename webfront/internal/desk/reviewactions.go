@@ -270,7 +270,7 @@ const (
 func (r *Review) offerActions(out *ItemInContext, item *reviews.Item) error {
 	version := out.versionAt(item.Text)
 	out.MayHold = !out.Erased && r.Roles.May(roles.HoldChange)
-	out.MayRelease = item.KeptBy != 0 && r.Roles.May(roles.HoldChange)
+	out.MayRelease = out.Kept && r.Roles.May(roles.HoldChange)
 	out.MayHide = !out.Erased && version != nil && !version.Hidden && r.Roles.May(roles.MessageHide)
 	out.author, out.written = item.Author, event.Period{Since: item.WrittenAt, Until: item.WrittenAt}
 	isItsVersion := func(v MessageVersion) bool { return v.Offset == item.Text }

@@ -68,6 +68,11 @@ func (r *Review) eachItem(
 		if !filter.admits(item, authors, r.Now) || !r.maySee(item) {
 			return true, nil
 		}
+		if filter.Status == reviews.Kept { // the queue does not know whether the text still exists
+			if summary, err := r.summary(ctx, item); err != nil || !summary.Kept {
+				return true, err
+			}
+		}
 		if filter.Policy == "" {
 			return visit(item)
 		}

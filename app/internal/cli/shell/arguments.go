@@ -106,6 +106,11 @@ func wrongArguments(cmd *cobra.Command, args []string, err error) string {
 			}
 		}
 	})
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if next, isOption := strings.CutPrefix(f.Value.String(), "--"); isOption && cmd.Flags().Lookup(next) != nil {
+			hint = fmt.Sprintf("; --%s has no value before --%s", f.Name, next)
+		}
+	})
 	return fmt.Sprintf("unexpected argument %q%s", extra, hint)
 }
 

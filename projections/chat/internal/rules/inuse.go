@@ -24,8 +24,10 @@ func (d *Decider) CheckPrincipalUnprotected(what string, p event.Principal) erro
 			}
 			return slices.Contains(h.Info.Authors, p)
 		},
-		policy:      func(info *event.ContentPolicyInfo) bool { return slices.Contains(info.Users, p) },
-		supervision: func(info *event.SupervisionInfo) bool { return slices.Contains(info.Users, p) },
+		policy: func(info *event.ContentPolicyInfo) bool { return slices.Contains(info.Users, p) },
+		supervision: func(info *event.SupervisionInfo) bool {
+			return slices.Contains(info.Users, p) || slices.Contains(info.Reviewers, p)
+		},
 	})
 }
 

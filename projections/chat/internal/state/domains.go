@@ -15,7 +15,7 @@ func (s *State) checkDomain(name string, found event.Principal) error {
 		return nil
 	}
 	// SIP users get this text too, also across information barriers, so it must not contain the namesake's name.
-	const text = "%q does not exist; if you mean an entry in another domain, correct or leave out the DC= parts"
+	const text = "%q does not exist; its DC= parts may put it in another domain than the entry you mean"
 	return unknown(plan.Refuse(plan.NotFound, "D3", "", text, name))
 }
 
