@@ -134,7 +134,7 @@ func reviews() []Verb {
 		{Words: "review release", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
 			Short:  "Let retention and user erase take the text that a violation keeps",
 			Method: http.MethodPost, Path: "/review/items/{}/release", Right: roles.HoldChange,
-			Question: "Release the text of item %s? If it has expired, it is erased within minutes.",
+			Question: "Release the text of item %s, which is erased within minutes if it has expired?",
 			Done:     "the item no longer keeps its text (event {offset})"},
 	}
 }

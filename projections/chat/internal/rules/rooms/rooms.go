@@ -198,8 +198,8 @@ func Or[T ~string](v, def T) T {
 // Source: cmdlets; Remove-CsPersistentChatRoom.
 //
 // Rule R10: An administrator can move a room to another category. A manager of the room can move it too, if the manager
-// is a creator in the new category. Users and groups that the new category does not allow lose their roles. Users whom
-// the new category does not admit leave the room.
+// is a creator in the new category and A6 allows it. Users and groups that the new category does not allow lose their
+// roles. Users whom the new category does not admit leave the room.
 // Source: cmdlets; SDK BeginChangeParentCategory.
 func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	r := d.State.RoomTable.Get(c.ID)
