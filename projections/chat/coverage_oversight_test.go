@@ -258,12 +258,6 @@ var oversightChanges = []struct {
 		return o.members(team, user("cat"))
 	}},
 	{"a barrier without a supervision", "", func(*office) Command { return newBarrier(user("ann"), user("dan")) }},
-	{"removing the reviewer's account", "", func(o *office) Command {
-		o.must(admin, &ChangeAdmin{Admin: user("cat"), Roles: rolesNamed(o.t, roles.Reviewer)})
-		o.barrierAround(user("ben"))
-		o.superviseDanBy(user("cat"))
-		return &RemoveUser{User: user("cat")}
-	}},
 	{"another author for held messages", "give imported messages of dan", func(o *office) Command {
 		o.importMessageOf("dan")
 		o.custodian("dan")

@@ -381,6 +381,13 @@ func TestCoverageWithoutTheRightToSeeHolds(t *testing.T) {
 	}
 }
 
+func TestReviewerIsNotRemoved(t *testing.T) {
+	o := newOffice(t)
+	o.must(admin, &ChangeAdmin{Admin: user("cat"), Roles: rolesNamed(t, roles.Reviewer)})
+	o.superviseDanBy(user("cat"))
+	o.refused(o.ann, &RemoveUser{User: user("cat")}, CodeConflict, "D7", user("cat"))
+}
+
 func TestCustodianIsNotRemoved(t *testing.T) {
 	o := newOffice(t)
 	dan, team := user("dan"), o.group("team", user("dan"))

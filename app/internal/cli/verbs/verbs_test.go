@@ -254,7 +254,8 @@ func TestTable(t *testing.T) {
 		if strings.Contains(v.Words, " ") && !groups[v.Object()] {
 			t.Errorf("%s: belongs to no group", v.Words)
 		}
-		asking := []string{"rm", "clear", "clear-profile", "erase-search", "purge", "sign-out-all", "hide", "hold"}
+		asking := []string{"rm", "clear", "clear-profile", "erase-search", "purge", "sign-out-all", "hide", "hold",
+			"release"}
 		if slices.Contains(asking, v.Name()) != (v.Question != "") {
 			t.Errorf("%s: asks %q", v.Words, v.Question)
 		}
