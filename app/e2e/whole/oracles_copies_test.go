@@ -73,15 +73,16 @@ func (w *world) answers(offset uint64) map[string]string {
 	for _, path := range []string{auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text
 	}
-	export := w.admin().Must("GET /data/export?files=true").Text
+	all["the data export"] = strings.Join(exportedRows(w.admin().Must("GET /data/export?files=true").Text), "\n")
 	if w.plan.previous != "" {
-		export = botLabels.ReplaceAllString(export, "")
+		for question, answer := range all {
+			all[question] = botLabels.ReplaceAllString(answer, "")
+		}
 	}
-	all["the data export"] = strings.Join(exportedRows(export), "\n")
 	return all
 }
 
-// botLabels finds the field of a reaction that the previous release does not export.
+// botLabels finds the field of a reaction that the previous release does not have.
 var botLabels = regexp.MustCompile(`,"bots":\[[^\]]*\]`)
 
 // firstDifference describes where two sets of answers differ, and is empty if they are equal.
