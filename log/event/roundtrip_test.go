@@ -67,6 +67,9 @@ func drawBatch(t *rapid.T) Batch {
 		draw(t, reflect.ValueOf(&d.Meta).Elem(), "meta")
 		draw(t, reflect.ValueOf(d.Event).Elem(), "event")
 		d.Concealed = d.Concealed && d.Salted && IsConcealable(d.Event)
+		if posted, ok := d.Event.(*Posted); ok && posted.Match != nil && posted.Match.Outcome == "" {
+			posted.Match.Outcome = OutcomeFlagged // Seal refuses terms without a match
+		}
 		b.Events = append(b.Events, d)
 	}
 	b.Salts = rand.Reader
