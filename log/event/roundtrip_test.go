@@ -67,6 +67,9 @@ func drawBatch(t *rapid.T) Batch {
 		draw(t, reflect.ValueOf(&d.Meta).Elem(), "meta")
 		draw(t, reflect.ValueOf(d.Event).Elem(), "event")
 		d.Concealed = d.Concealed && d.Salted && IsConcealable(d.Event)
+		if d.Concealed && d.By == "" {
+			d.By = "sip:author@contoso.test" // a label cannot conceal that there is no author
+		}
 		if posted, ok := d.Event.(*Posted); ok && posted.Match != nil && posted.Match.Outcome == "" {
 			posted.Match.Outcome = OutcomeFlagged // Seal refuses terms without a match
 		}
