@@ -140,7 +140,10 @@ func TestWarningOfDirectMessagesOfEarlierImports(t *testing.T) {
 	f := fixtureOf(t, admintest.NewIn(t, "", oldlog.Format02))
 	f.pool.RaiseFormat(t, event.Format04)
 	f.town()
-	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["leaver"],"with_conversations":true}`)
+	holdLeaver := func() { // force confirms a custodian without an account
+		want[objects.Hold](f, 200, "PUT", "/holds/H?force=true", `{"user_uri":["leaver"],"with_conversations":true}`)
+	}
+	holdLeaver()
 	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
 	f.expectReadWarns(false, "/holds/H", warning)
 	old := f.imported("Direct: bob, leaver", []string{"bob"}, "bob")
@@ -149,7 +152,7 @@ func TestWarningOfDirectMessagesOfEarlierImports(t *testing.T) {
 	f.expectReadWarns(true, "/holds/H", warning)
 	want[any](f, 200, "DELETE", "/holds/H", "")
 	f.pool.Must(t, importOrigin, &chat.RemoveRoom{ID: old})
-	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["leaver"],"with_conversations":true}`)
+	holdLeaver()
 	f.expectReadWarns(false, "/holds/H", warning)
 }
 
