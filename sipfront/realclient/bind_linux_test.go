@@ -56,7 +56,7 @@ func (d *domain) signIns(t *testing.T) {
 	}
 	p.admin(t, d.source(t, "ad", "ldap://127.0.0.1", "--base", unit)...)
 	p.admin(t, "directory", "sync", "ad")
-	p.admin(t, "user", "new", "local", "--password", "its own")
+	p.admin(t, "user", "new", "local", "--password", "its own password")
 	p.admin(t, "category", "new", "Work", "--allowed-members-set", unit)
 	p.admin(t, "room", "new", "Hall", "--category", "Work", "--privacy", "open")
 
@@ -114,13 +114,13 @@ func (d *domain) signIns(t *testing.T) {
 	d.browser(t, p)
 
 	t.Log("the directory is down")
-	p.admin(t, "user", "set", "other", "--enable-persistent-chat", "--password", "for SIP")
+	p.admin(t, "user", "set", "other", "--enable-persistent-chat", "--password", "only for SIP")
 	d.kill()
 	for range 8 {
 		has(t, page.signIn("ann", domainPassword), "503 ", "the directory does not answer")
 	}
-	has(t, page.signIn("local", "its own"), "200 ")
-	has(t, page.signIn("other", "for SIP"), "200 ")
+	has(t, page.signIn("local", "its own password"), "200 ")
+	has(t, page.signIn("other", "only for SIP"), "200 ")
 	d.start(t)
 	has(t, page.signIn("ann", domainPassword), "200 ")
 

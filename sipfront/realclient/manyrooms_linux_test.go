@@ -57,7 +57,7 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 		if user == "bob" {
 			return domainPassword
 		}
-		return "parley"
+		return secret
 	})
 	p.admin(t, "category", "set", "Work", "--creators-add", "bob")
 	atServer := &domain{namespace: server}
@@ -84,7 +84,7 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 
 	atDesk := *p
 	atDesk.namespace = desk
-	alice := atDesk.signIn(t, "alice", node{SIP: address}, "tcp")
+	alice := atDesk.signIn(t, "alice", node{SIP: address}, "tcp", "-p", secret)
 	alice.Do("list-rooms") // until the chat session is up
 	seesAll := func(text string, postsPerRoom int, open ...string) {
 		t.Helper()

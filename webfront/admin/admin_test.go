@@ -166,7 +166,7 @@ func (f *fixture) at(o event.Offset) event.Envelope {
 func (f *fixture) town() {
 	f.t.Helper()
 	for _, u := range []string{"alice", "bob", "carol"} {
-		want[objects.User](f, 201, "POST", "/users", `{"user":"`+u+`","password":"parley"}`)
+		want[objects.User](f, 201, "POST", "/users", `{"user":"`+u+`","password":"correct horse"}`)
 	}
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"General","allowed_members":{"set":["*"]}}`)
 }
@@ -324,13 +324,14 @@ func TestCategories(t *testing.T) {
 
 func TestUsers(t *testing.T) {
 	f := newFixture(t)
-	u := want[objects.User](f, 201, "POST", "/users", `{"user":"sip:Alice@contoso.test","password":"parley","email":"a@x"}`)
+	u := want[objects.User](f, 201, "POST", "/users",
+		`{"user":"sip:Alice@contoso.test","password":"correct horse","email":"a@x"}`)
 	if u.User != "sip:alice@contoso.test" || !u.EnablePersistentChat || !u.PasswordSet || u.DisplayName != "alice" || u.Email != "a@x" {
 		t.Errorf("new: %+v", u)
 	}
 	// RFC 7616 section 3.4.2: H(user:realm:password).
 	got, _ := f.pool.State().User("sip:alice@contoso.test")
-	if hex.EncodeToString(got.Secret.HA1MD5) != "082d57f486a6f5f281fa415878f5b1ee" {
+	if hex.EncodeToString(got.Secret.HA1MD5) != "50c59721d1566795a9ae57cc3d097dfa" {
 		t.Errorf("HA1 %x", got.Secret.HA1MD5)
 	}
 	before := got.Secret
@@ -339,7 +340,7 @@ func TestUsers(t *testing.T) {
 	if u.EnablePersistentChat || u.DisplayName != "A." || !bytes.Equal(got.Secret.HA1SHA256, before.HA1SHA256) {
 		t.Errorf("changed: %+v", u)
 	}
-	want[objects.User](f, 200, "PATCH", "/users/alice", `{"password":"other"}`)
+	want[objects.User](f, 200, "PATCH", "/users/alice", `{"password":"another horse"}`)
 	if got, _ = f.pool.State().User("sip:alice@contoso.test"); bytes.Equal(got.Secret.HA1SHA256, before.HA1SHA256) {
 		t.Error("the password did not change")
 	}

@@ -20,7 +20,7 @@ import (
 // desks adds direct conversations, dave, and the group Desk, which has alice in the nested group Juniors.
 func (f *fixture) desks() {
 	f.t.Helper()
-	want[objects.User](f, 201, "POST", "/users", `{"user":"dave","password":"parley"}`)
+	want[objects.User](f, 201, "POST", "/users", `{"user":"dave","password":"correct horse"}`)
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"direct_conversations":true}`)
 	want[any](f, 201, "POST", "/groups", `{"name":"Juniors","members":{"set":["alice"]}}`)
 	want[any](f, 201, "POST", "/groups", `{"name":"Desk","members":{"set":["group:Juniors"]}}`)
@@ -91,7 +91,7 @@ func (f *fixture) remake(user string) {
 	f.pool.Advance(time.Second)
 	f.removeAsPool("/users", user)
 	f.pool.Advance(time.Second)
-	want[any](f, 201, "POST", "/users", `{"user":"`+user+`","password":"parley"}`)
+	want[any](f, 201, "POST", "/users", `{"user":"`+user+`","password":"correct horse"}`)
 }
 
 func (f *fixture) warnings(method, path, body string) string {

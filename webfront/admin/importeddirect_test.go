@@ -66,7 +66,7 @@ func TestImportedDirectMessagesAreConversations(t *testing.T) {
 	if got := f.warnings("GET", "/holds?user=bob", ""); !strings.Contains(got, `custodians (1): ["H"]`) {
 		t.Errorf("the holds of bob lack the one that keeps what he wrote to alice: %q", got)
 	}
-	want[objects.User](f, 201, "POST", "/users", `{"user":"erin","password":"parley"}`)
+	want[objects.User](f, 201, "POST", "/users", `{"user":"erin","password":"correct horse"}`)
 	f.same("holds of a stranger", f.warnings("GET", "/holds?user=erin", ""), "")
 }
 

@@ -402,7 +402,8 @@ func TestQueries(t *testing.T) {
 func TestDirectoryImport(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	b := `{"rows":[{"line":2,"kind":"user","address":"dave","enabled":true,"password":"x","member_of":["staff"]},
+	b := `{"rows":[
+		{"line":2,"kind":"user","address":"dave","enabled":true,"password":"correct horse","member_of":["staff"]},
 		{"line":3,"kind":"group","name":"staff","members":["alice@contoso.test"]},{"line":4,"kind":"ou","name":"Ulm"},
 		{"line":5,"kind":"user","address":"alice@contoso.test","unit":"OU=Ulm"}]}`
 	d := want[adminapi.DirectoryImported](f, 200, "POST", "/directory/import?what_if=true", b)

@@ -48,7 +48,7 @@ func TestBundleHasNoSecrets(t *testing.T) {
 	write(settings, text(t, settings)+fmt.Sprintf(plantedSettings, passwordFile))
 	p.start("n1")
 	t.Setenv("PARLEY_DIR", p.dir)
-	p.parley("user", "new", secret, "--password", secret+"!")
+	p.parley("user", "new", secret, "--password", secret+" horse")
 	p.parley("feed", "set", "leaky", "--adapter", "external", "--option", "program=leaky", "--every", "0s")
 	p.parley("feed", "set", "paused", "--adapter", "jsonl", "--option", "dir="+filepath.Join(t.TempDir(), secret))
 	p.parley("feed", "pause", "paused", "--reason", secret)

@@ -41,15 +41,22 @@ type both struct {
 
 func (x *trio) both(name string, sip, web int, rooms map[string]event.RoomID) *both {
 	x.t.Helper()
+	return x.bothWithPassword(name, "parley", sip, web, rooms)
+}
+
+func (x *trio) bothWithPassword(name, password string, sip, web int, rooms map[string]event.RoomID) *both {
+	x.t.Helper()
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		x.t.Fatal(err)
 	}
 	b := &both{t: x.t, name: name, rooms: rooms, url: "https://" + x.nodes[web].Addresses().HTTPS + browser.Prefix,
 		web: &http.Client{Jar: jar, Transport: &http.Transport{TLSClientConfig: x.nodes[web].identity.PeerClient(x.cfg[web].Node)}}}
-	b.sip = siptest.Dial(siptest.Options{Addr: x.nodes[sip].Addresses().SIP, User: name + "@contoso.test", Password: "parley", Timeout: 30 * time.Second}).SignIn()
+	b.sip = siptest.Dial(siptest.Options{
+		Addr: x.nodes[sip].Addresses().SIP, User: name + "@contoso.test", Password: password, Timeout: 30 * time.Second,
+	}).SignIn()
 	x.t.Cleanup(b.sip.Close)
-	b.ask("POST", "/session", browser.Credentials{Address: name, Password: "parley"})
+	b.ask("POST", "/session", browser.Credentials{Address: name, Password: password})
 	resp, err := b.web.Get(b.url + "/events")
 	if err != nil || resp.StatusCode != 200 {
 		x.t.Fatalf("the events of %s: %v %v", name, resp, err)

@@ -63,12 +63,12 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	var was, is, other objects.User
 	api("GET", "/users/alice", "", &was)
 	api("PATCH", "/users/alice", `{"address":"alicia"}`, &is)
-	api("POST", "/users?force=true", `{"user":"alice","display_name":"Another","password":"parley"}`, &other)
+	api("POST", "/users?force=true", `{"user":"alice","display_name":"Another","password":"correct horse"}`, &other)
 	if is.ID != was.ID || other.ID == was.ID || fmt.Sprint(is.FormerAddresses, other.EarlierOwners) != "[sip:alice@contoso.test] [sip:alicia@contoso.test]" {
 		t.Errorf("%+v\n%+v\n%+v", was, is, other)
 	}
 	bot("plan-3")
-	another := c.both("alice", 0, 0, rooms)
+	another := c.bothWithPassword("alice", "correct horse", 0, 0, rooms)
 	another.ask("POST", room+"/posts", browser.Post{Key: "4", Text: "plan-4"})
 
 	if status, answer := ask("POST", browser.BotPrefix+room+"/token", "Basic YWxpY2lhOnBhcmxleQ==", ""); status != http.StatusCreated { // alicia, with her old password
