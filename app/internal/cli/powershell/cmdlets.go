@@ -57,11 +57,11 @@ var Cmdlets = []Cmdlet{
 	{Name: "Get" + room, Command: "room get", params: "Identity AsObject " + roomFilters, piped: "Identity",
 		sets: []set{{"All", roomFilters}, {"Identity", "Identity"}}},
 	{Name: "Remove" + room, Command: "room rm", params: "Identity Instance Force", sets: identityOrInstance},
-	{Name: "Clear" + room, Command: "room clear", params: "Identity Instance EndDate", required: "EndDate",
+	{Name: "Clear" + room, Command: "room clear", params: "Identity Instance EndDate Force", required: "EndDate",
 		sets: identityOrInstance, asks: true},
 	{Name: "Remove-CsPersistentChatMessage", Command: "message rm", required: "Remove", run: "Remove-Messages",
 		synopsis: "Replace or remove messages of a room",
-		params:   "Identity Remove ReplaceMessage Filter MatchClause CaseSensitive StartDate EndDate UserUri",
+		params:   "Identity Remove ReplaceMessage Filter MatchClause CaseSensitive StartDate EndDate UserUri Force",
 		sets:     []set{{"Replace", "ReplaceMessage"}, {"Remove", "Remove"}}},
 	{Name: "Test-CsPersistentChatMessage", Command: "test message", positional: "TargetFqdn",
 		params: "TargetFqdn SenderSipAddress ReceiverSipAddress SenderCredential ReceiverCredential Authentication " +

@@ -15,9 +15,11 @@ function Invoke-Cmdlet($Cmdlet, $Bound, [object[]] $Piped) {
         }
     }
     if ($Bound['Force'] -and -not $Bound['Confirm']) { $ConfirmPreference = 'None' }
-    $AcceptsLoss = $Bound['Force'] -or $Cmdlet.MyInvocation.MyCommand.Verb -in 'Remove', 'Clear' # for Send-Forcing
+    $command = $Cmdlet.MyInvocation.MyCommand
+    $removesObject = $command.Verb -eq 'Remove' -and $command.Noun -ne 'CsPersistentChatMessage'
+    $AcceptsLoss = $Bound['Force'] -or $removesObject # for Send-Forcing
 
-    $request = $Tables.Requests.($Cmdlet.MyInvocation.MyCommand.Name)
+    $request = $Tables.Requests.($command.Name)
     $values = @{}
     foreach ($name in $Bound.Keys) {
         if ($request.Parameters.$name) { $values[$name] = $Bound[$name] }
