@@ -244,19 +244,37 @@ func TestOlderVersionsNameTheirMessageInAnotherPool(t *testing.T) {
 	}
 }
 
+func TestHiddenVersionsOfAnErasedMessageAreLeftOut(t *testing.T) {
+	source := newFirm(t)
+	source.load(editPeriod(t, 3, 4, 0))
+	newer := exportAll(t, source.Pool)
+	source.load(editPeriod(t, 1, 3, 0))
+
+	f := newFirm(t)
+	f.load(file(newer))
+	f.removeAllVersions(chat.RemoveMessages{})
+	if res := f.load(file(exportAll(t, source.Pool))); res.Added != 0 || !tells(res, "older version", "") {
+		t.Errorf("the later export: %+v", res)
+	}
+}
+
+func (f firm) removeAllVersions(removal chat.RemoveMessages) {
+	versions, err := f.History(f.t.Context(), oldRoom, 1, 100)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	removal.Room = oldRoom
+	for _, m := range versions {
+		removal.Messages = append(removal.Messages, event.MessageRef{MessageID: m.ID, Offset: m.Offset})
+	}
+	f.do(&removal)
+}
+
 func TestEditsOfAnErasedMessage(t *testing.T) {
 	for _, removal := range []chat.RemoveMessages{{}, {Replace: true, Text: "no"}} {
 		f := newFirm(t)
 		f.load(editPeriod(t, 3, 4, 0))
-		versions, err := f.History(t.Context(), oldRoom, 1, 100)
-		if err != nil {
-			t.Fatal(err)
-		}
-		removal.Room = oldRoom
-		for _, m := range versions {
-			removal.Messages = append(removal.Messages, event.MessageRef{MessageID: m.ID, Offset: m.Offset})
-		}
-		f.do(&removal)
+		f.removeAllVersions(removal)
 		if res := f.load(editPeriod(t, 1, 3, 0)); res.Events != 0 || !tells(res, "older version", "3 in Desk") {
 			t.Errorf("older edits: %+v", res)
 		}

@@ -127,6 +127,10 @@ func (p *pass) planVersions(ctx context.Context, b *batch, fates []history.Fate)
 		case m.Replaces.Any():
 			m.ID = math.MaxUint64 // Sift looks up the earlier versions only of a message that the room lacks
 			edits, probe.list = append(edits, i), append(probe.list, m)
+		case m.VersionOfInFile.MessageID != 0 && fates[i] == history.Added:
+			if err := p.planHiddenVersion(ctx, b.room, &m); err != nil {
+				return err
+			}
 		case fates[i] == history.Removed || fates[i] == history.Replaced:
 			p.planner.removed[firstVersion(b.room, &m)] = history.Place{At: m.PostedAt, ID: m.ID}
 		case fates[i] == history.Differs && p.guest != "":
@@ -147,6 +151,15 @@ func (p *pass) planVersions(ctx context.Context, b *batch, fates []history.Fate)
 		}
 	}
 	return nil
+}
+
+// planHiddenVersion follows a row that is a hidden older version in the file already. Its message comes before it.
+func (p *pass) planHiddenVersion(ctx context.Context, room event.RoomID, m *chat.ImportedMessage) error {
+	isErased, err := p.isErased(ctx, wordcheck.Message{Room: string(room), ID: m.VersionOfInFile.MessageID})
+	if isErased && err == nil {
+		p.planner.leftOut[fileVersion{room, m.ID, m.PostedAt}] = true
+	}
+	return err
 }
 
 func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.ImportedMessage, fate history.Fate) error {
