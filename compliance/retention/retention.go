@@ -240,9 +240,3 @@ func keptBy(keeps []event.Keep, m *history.Message) bool {
 	}
 	return false
 }
-
-// Over returns the time up to which messages have expired after some days. It is always midnight (UTC), so that a busy
-// room is purged once a day.
-func Over(now event.Time, days uint64) event.Time {
-	return (now/holds.Day - event.Time(days)) * holds.Day
-}

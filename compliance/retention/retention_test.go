@@ -148,7 +148,7 @@ func (w *world) purge() (due, held, waiting int) {
 		if days == 0 {
 			continue
 		}
-		p, err := retention.LookAt(w.t.Context(), w.State(), room, w.State().At(), retention.Over(w.now(), days),
+		p, err := retention.LookAt(w.t.Context(), w.State(), room, w.State().At(), holds.ExpiredUpTo(w.now(), days),
 			w.slowest(), w.read, noVersions)
 		if err != nil {
 			w.t.Fatal(err)
@@ -488,7 +488,7 @@ func TestViolationsCauseNoEmptyPurges(t *testing.T) {
 	}
 	room, _ := w.State().Room(id)
 	for _, want := range []int{3, 0} {
-		p, err := retention.LookAt(t.Context(), w.State(), room, w.now(), retention.Over(w.now(), 1), w.slowest(),
+		p, err := retention.LookAt(t.Context(), w.State(), room, w.now(), holds.ExpiredUpTo(w.now(), 1), w.slowest(),
 			w.read, noVersions, all[1], all[3])
 		if err != nil || len(p.Commands) != want || p.Due != want {
 			t.Fatalf("got %+v (%v), want %d purges of one message", p, err, want)

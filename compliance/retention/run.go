@@ -13,6 +13,7 @@ import (
 	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 // Attribute keys.
@@ -118,7 +119,7 @@ func (r *runner) pass(ctx context.Context) error {
 		if days == 0 || room.LastMessage == 0 {
 			continue
 		}
-		at, err := r.purgeIfChanged(ctx, s, room, Over(now, days))
+		at, err := r.purgeIfChanged(ctx, s, room, holds.ExpiredUpTo(now, days))
 		if ctx.Err() != nil || err != nil && r.Guard() != nil {
 			return err
 		}

@@ -2041,6 +2041,12 @@ func (s *State) Retention(room event.RoomID) uint64 {
 	return s.state.Retention(room)
 }
 
+// ExpiredUpTo returns the time up to which the messages of a room have expired, or false if none can have. It asks no
+// hold, review, feed or minimum retention, so that what users see reveals none of them.
+func (s *State) ExpiredUpTo(room event.RoomID, now event.Time) (event.Time, bool) {
+	return s.state.ExpiredUpTo(room, now)
+}
+
 // Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does
 // not exist or the user is not enabled.
 func (s *State) Rights(room event.RoomID, by event.Principal) Rights {

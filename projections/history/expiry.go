@@ -7,7 +7,7 @@ import (
 	"parley/log/event"
 )
 
-// NoExpiry is the result of Expiry.ExpiredUpTo for a room without a maximum retention. No message is that old.
+// NoExpiry is the result of Expiry.ExpiredUpTo for a room in which nothing expires. No message is that old.
 const NoExpiry event.Time = math.MinInt64
 
 // Expiry says which messages are past their maximum retention. Users do not get them, even if they are still stored.
@@ -42,7 +42,7 @@ func Unexpired(list []Message, expiredUpTo event.Time) []Message {
 }
 
 // LastExpired returns an id up to which all messages of a room have expired or are gone, whether or not they are
-// purged. It is 0 if the room has no maximum retention, or if its oldest unexpired message was imported.
+// purged. It is 0 if nothing expires in the room, or if its oldest unexpired message was imported.
 func (t Timeline) LastExpired(room event.RoomID) (uint64, error) {
 	until := t.expiredUpTo(room)
 	if until == NoExpiry {

@@ -145,6 +145,11 @@ func TestUsersGetNoHintOfHoldsOrReports(t *testing.T) {
 	compareAfter("a purge", func(s *hintScene) {
 		s.pool.Admin().Must("POST /categories/Office/purge {}")
 	}, unexpired...)
+	compareAfter("a longer retention", func(s *hintScene) {
+		s.pool.MoveClock(2 * time.Hour)
+		s.pool.AwaitClock()
+		s.pool.Admin().Must(`PATCH /categories/Office {"retention_days":0}`)
+	}, unexpired...)
 	plain.expect("the purged room", plain.pool.Admin().Must("GET /rooms/Research/messages"), "-falcon")
 
 	compareAfter("an erasure", func(s *hintScene) {

@@ -7,6 +7,7 @@ import (
 	"parley/compliance/retention"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/projections/history"
 )
 
@@ -18,7 +19,7 @@ import (
 func (e *Env) PlanRetention(ctx context.Context, s *chat.State, room chat.Room, days uint64, now event.Time,
 	receipts event.Offset,
 ) (retention.Plan, error) {
-	until := retention.Over(now, days)
+	until := holds.ExpiredUpTo(now, days)
 	if e.Traces == nil {
 		return retention.LookAt(ctx, s, room, now, until, receipts, e.History, e.Traces.KeptVersions)
 	}
@@ -80,7 +81,7 @@ func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, n
 	for _, pause := range s.DeletionPauses() {
 		now = min(now, pause.Since)
 	}
-	plan, err := e.planWithout(ctx, s, room, now, retention.Over(now, days), limit, isNeeded)
+	plan, err := e.planWithout(ctx, s, room, now, holds.ExpiredUpTo(now, days), limit, isNeeded)
 	if err != nil || plan.Due > 0 {
 		return event.MessagesPurged{}, err
 	}

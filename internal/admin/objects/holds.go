@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"parley/compliance/retention"
 	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -326,7 +325,7 @@ func (e *Env) PlanPurge(ctx context.Context, s *chat.State, category string, c *
 	if out.RetentionDays == 0 || out.RetentionDays > holds.MaxDays {
 		return out, nil, chat.Refuse(chat.CodeConflict, "cannot purge category %q: it keeps messages for ever; set a retention of 1 to %d days first", g.Info.Name, holds.MaxDays)
 	}
-	until := retention.Over(now, out.RetentionDays)
+	until := holds.ExpiredUpTo(now, out.RetentionDays)
 	out.Until = until.String()
 	for room := range s.Rooms() {
 		if room.Info.Category != g.ID {

@@ -20,6 +20,12 @@ import (
 // Day in nanoseconds: retention is counted in days.
 const Day = 24 * 3600 * 1_000_000_000
 
+// ExpiredUpTo returns the time up to which messages have expired after some days. It is always midnight (UTC), so that
+// a busy room is purged once a day.
+func ExpiredUpTo(now event.Time, days uint64) event.Time {
+	return (now/Day - event.Time(days)) * Day
+}
+
 // MaxDays is the longest retention: a hundred years.
 const MaxDays = 36_525
 

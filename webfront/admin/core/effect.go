@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"parley/compliance/retention"
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 const (
@@ -60,7 +60,7 @@ func rulesOf(s *chat.State, room event.RoomID, now event.Time) roomRules {
 }
 
 func (r *roomRules) expires(m *StoredMessage, now event.Time) bool {
-	return r.days != 0 && m.At <= retention.Over(now, r.days) && !r.protects(m)
+	return r.days != 0 && m.At <= holds.ExpiredUpTo(now, r.days) && !r.protects(m)
 }
 
 func (r *roomRules) protects(m *StoredMessage) bool {

@@ -12,13 +12,13 @@ import (
 	"parley/app/internal/bench/company"
 	"parley/app/internal/bench/consolepages"
 	"parley/compliance"
-	"parley/compliance/retention"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/text/sampletext"
 	"parley/internal/views/eventindex"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 const (
@@ -238,7 +238,7 @@ func (h *history) commitIndex(ctx context.Context) error {
 
 // purge removes the messages that have expired.
 func (h *history) purge() error {
-	until := retention.Over(h.now, chatterRetention)
+	until := holds.ExpiredUpTo(h.now, chatterRetention)
 	for room, messages := range h.expiring {
 		expired := slices.IndexFunc(messages, func(m message) bool { return m.at > until })
 		if expired < 0 {

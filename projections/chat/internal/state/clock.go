@@ -219,6 +219,7 @@ func (s *State) redate(e *event.Envelope, by event.Time, save Saver) {
 		s.Enrolments.Put(save, &x)
 	}
 	s.redateWalls(now, by, save)
+	s.redateExpiries(now, save)
 	s.Reg.RedateTokens(now, by, save)
 	s.FeedTable.Redate(now, save)
 	s.PeopleTable.Fold(e, "", save)

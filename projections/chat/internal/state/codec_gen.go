@@ -287,6 +287,12 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 72, &m.holdsNarrowed)
 }
 
+func (m *lastingExpiry) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.room)
+	wire.Int(c, 2, &m.upTo)
+	wire.Int(c, 3, &m.changed)
+}
+
 func (m *milestone) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.stamp)
 	wire.Uint(c, 2, &m.message)

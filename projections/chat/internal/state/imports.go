@@ -32,6 +32,7 @@ func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, sav
 	t.Imported = v.MessageID
 	s.Tallies.Put(save, t)
 	s.HoldTable.Came(save, e)
+	s.foldImportedAt(e.At, e.Room, v.PostedAt, save)
 	return nil
 }
 

@@ -29,6 +29,9 @@ func (s *State) messagesPurged(e *event.Envelope, v *event.MessagesPurged, save 
 	}
 	s.revise(e, save)
 	s.HoldTable.Gone(save, e.Room, v.Until, v)
+	if v.Days > 0 {
+		s.foldPurgedUpTo(e.Room, v.Until, save)
+	}
 	return nil
 }
 

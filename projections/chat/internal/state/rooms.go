@@ -175,7 +175,7 @@ func (s *State) roomChanged(e *event.Envelope, v *event.RoomChanged, save Saver)
 	}
 	if old.Info.Category != r.Info.Category {
 		s.HoldTable.Moved(save, e.Room, old.Info.Category, e.Offset)
-		s.foldPeriod(e, e.Room, &s.CategoryTable.Get(old.Info.Category).Info, g.Info.KeepDays, save)
+		s.foldRetentions(e, e.Room, &s.CategoryTable.Get(old.Info.Category).Info, &g.Info, save)
 	}
 	s.unindexRoom(r.ID, &old.Info)
 	s.RoomTable.Put(save, &r)
@@ -206,6 +206,9 @@ func (s *State) roomRemoved(e *event.Envelope, save Saver) error {
 	}
 	s.HoldTable.Dropped(save, e.Room)
 	s.foldPeriod(e, e.Room, &s.CategoryTable.Get(r.Info.Category).Info, 0, save)
+	if _, has := s.lastingExpiries.Value(e.Room); has {
+		s.lastingExpiries.Remove(save, e.Room)
+	}
 	s.Tallies.Remove(save, e.Room)
 	s.RoomTable.Remove(save, e.Room)
 	s.dropOrphans(save, e.Room)

@@ -118,16 +118,24 @@ func (s *State) foldPeriod(e *event.Envelope, room event.RoomID, was *event.Cate
 	s.promises.Put(save, &promises{room, append(left, Period{Days: was.KeepDays, Category: was.Name, Last: e.Offset, Ended: e.At})})
 }
 
+// foldRetentions follows an event that gives a room the minimum and maximum retention of a changed or other category.
+func (s *State) foldRetentions(e *event.Envelope, room event.RoomID, was, is *event.CategoryInfo, save Saver) {
+	s.foldPeriod(e, room, was, is.KeepDays, save)
+	if was.RetentionDays != is.RetentionDays {
+		s.foldMaximum(e.At, room, was.RetentionDays, save)
+	}
+}
+
 // foldPeriods does that for the rooms of a category, before its change is stored.
 func (s *State) foldPeriods(e *event.Envelope, v *event.CategoryChanged, save Saver) {
 	was := &s.CategoryTable.Get(v.Category).Info
-	if was.KeepDays == v.Info.KeepDays {
+	if was.KeepDays == v.Info.KeepDays && was.RetentionDays == v.Info.RetentionDays {
 		return
 	}
 	change := *e // if the closure used e, every envelope would move to the heap
 	s.RoomTable.Scan(func(r *Room) bool {
 		if r.Info.Category == v.Category {
-			s.foldPeriod(&change, r.ID, was, v.Info.KeepDays, save)
+			s.foldRetentions(&change, r.ID, was, &v.Info, save)
 		}
 		return true
 	})

@@ -55,6 +55,8 @@ type State struct {
 	promises      table.Keyed[event.RoomID, promises]
 	forwardTable  forwards.Table
 
+	lastingExpiries table.Keyed[event.RoomID, lastingExpiry]
+
 	Personal   personal.Book // preferences and contact lists
 	Profiles   personal.Profiles
 	Enrolments table.Keyed[event.Principal, Enrolment]
@@ -199,6 +201,8 @@ func NewState() *State {
 		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict, rowUnreadUpload),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
 
+		lastingExpiries: table.NewKeyed(rowLastingExpiry, 0, (*lastingExpiry).key, (*lastingExpiry).code),
+
 		monitoringNotice: table.NewKeyed(rowMonitoringNotice, 0, (*MonitoringNotice).key, (*MonitoringNotice).code),
 		acceptances:      table.NewKeyed(rowAcceptance, skipScheme, (*Acceptance).key, (*Acceptance).code),
 
@@ -288,7 +292,7 @@ func (s *State) CopyTo(c *State) {
 	c.mailRecords = table.Copy(s.mailRecords)
 	c.HoldTable = s.HoldTable.Copy()
 	c.forwardTable = s.forwardTable.Copy()
-	c.promises = table.Copy(s.promises)
+	c.promises, c.lastingExpiries = table.Copy(s.promises), table.Copy(s.lastingExpiries)
 	c.accessHistories.rows = table.Copy(s.accessHistories.rows)
 	c.milestones = table.Copy(s.milestones)
 	c.RoomNames = table.Copy(s.RoomNames)

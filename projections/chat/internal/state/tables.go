@@ -116,7 +116,9 @@ const (
 	rowRecentVerdict byte = 92
 	rowUnreadUpload  byte = 93
 
-	rowLast = rowUnreadUpload
+	rowLastingExpiry byte = 94
+
+	rowLast = rowLastingExpiry
 )
 
 var (
@@ -148,7 +150,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowPins] = s.pinboards
 	all[rowForward], all[rowOriginal] = s.forwardTable.Rows()
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
-	all[rowPromises] = s.promises
+	all[rowPromises], all[rowLastingExpiry] = s.promises, s.lastingExpiries
 	all[rowOwedInvitation], all[rowMailRecord] = s.owedInvitations, s.mailRecords
 	all[rowPreferences], all[rowContacts] = s.Personal.Rows()
 	all[rowProfile], all[rowProfileClearing] = s.Profiles.Rows()
