@@ -25,10 +25,12 @@ const outsideIP = "127.0.0.9"
 
 // behind lets two browsers and a bot chat and share 20 MB through a proxy, while the nodes are killed and started again in turn. In the end
 // all have what the log has, in its order.
-func behind(t *testing.T, startProxy func(*nodes)) *nodes {
+func behind(t *testing.T, proxy recipe) *nodes {
 	p := start(t)
 	page := "https://" + p.local(proxyHTTPS)
-	n := p.startPool(t, "public_url: "+page, "trusted_proxies: [127.0.0.1]", "other_pools: [{name: <b>Germany, public_url: 'https://chat.de.contoso.test'}]")
+	n := p.startPool(t, "public_url: "+page, "trusted_proxies: [127.0.0.1]",
+		"forwarded_header: X-Forwarded-For", "proxy_protocol: "+proxy.proxyProtocol,
+		"other_pools: [{name: <b>Germany, public_url: 'https://chat.de.contoso.test'}]")
 	client := n.client()
 	ready := func(addr string) {
 		n.until(addr+" to be ready", func() bool {
@@ -37,7 +39,7 @@ func behind(t *testing.T, startProxy func(*nodes)) *nodes {
 		})
 	}
 	users := []*browser{open(t, p.driver, "about:blank", "en"), open(t, p.driver, "about:blank", "en")}
-	startProxy(n)
+	proxy.start(n)
 	ready(p.local(proxyHTTPS))
 	carol := newBot(n, client, page)
 	const germany = `//*[@aria-label="Other pools"]/a[@href="https://chat.de.contoso.test"][.="<b>Germany"]`

@@ -37,7 +37,7 @@ func (p *place) local(port int) string { return fmt.Sprintf("127.0.0.1:%d", p.ba
 func TestGoProxy(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	behind(t, goProxy)
+	behind(t, recipe{"Go", "none", goProxy})
 }
 
 func needProxies(t *testing.T) {
@@ -130,14 +130,15 @@ func (n *nodes) inLobby(user string) *browser {
 
 func TestRealProxies(t *testing.T) {
 	needProxies(t)
-	t.Run("nginx", func(t *testing.T) { behind(t, nginxRecipe.start) })
+	t.Run("nginx", func(t *testing.T) { behind(t, nginxRecipe) })
 	t.Run("nginx with its defaults", func(t *testing.T) {
 		tuning := regexp.MustCompile(`keepalive.*|proxy_http_version .*|proxy_set_header (Connection|Parley).*|` +
 			`proxy_\w+_timeout .*| fail_timeout=\w+`)
-		behind(t, func(n *nodes) { nginx(n, tuning.ReplaceAllString(n.recipe("nginx.conf"), "")) })
+		start := func(n *nodes) { nginx(n, tuning.ReplaceAllString(n.recipe("nginx.conf"), "")) }
+		behind(t, recipe{"nginx", "none", start})
 	})
 	t.Run("haproxy", func(t *testing.T) {
-		n := behind(t, haproxyRecipe.start)
+		n := behind(t, haproxyRecipe)
 		var c net.Conn
 		n.until("a connection for SIP", func() bool {
 			secure, err := tls.DialWithDialer(outside, "tcp", n.local(proxySIPS), n.trust())

@@ -23,6 +23,11 @@ func (c *Config) checkProxies(k *checker) {
 			k.add(fmt.Sprintf("trusted_proxies[%d]", i), "%v", err)
 		}
 	}
+	// A node that guessed how its proxies name a client would also believe what the client has written.
+	if len(c.TrustedProxies) > 0 && c.ProxyProtocol == nil {
+		k.add("proxy_protocol", "trusted_proxies needs this key; add the line `proxy_protocol: none`, or list the "+
+			"listeners to which the proxies send the PROXY protocol, as in `proxy_protocol: [sips]`")
+	}
 	for i, name := range c.ProxyProtocol {
 		key := fmt.Sprintf("proxy_protocol[%d]", i)
 		isSet := slices.ContainsFunc(c.Listeners(), func(l Listener) bool { return l.Key == "listen."+name })
@@ -38,6 +43,9 @@ func (c *Config) checkProxies(k *checker) {
 		}
 	}
 	switch header := strings.ToLower(c.ForwardedHeader); {
+	case header == "" && len(c.TrustedProxies) > 0:
+		k.add("forwarded_header", "trusted_proxies needs this key; add the line `forwarded_header: X-Forwarded-For` "+
+			"if the proxies write that header, or else give the value Forwarded or none")
 	case header == "" || header == none:
 	case !slices.Contains(forwardedHeaders, header):
 		k.add("forwarded_header", "%q is not possible here; use X-Forwarded-For, Forwarded or none", c.ForwardedHeader)
@@ -46,22 +54,10 @@ func (c *Config) checkProxies(k *checker) {
 	}
 }
 
-// proxyWarnings names what a node must guess about its proxies, and nodes that it would take for proxies.
+// proxyWarnings names the nodes that this node would take for proxies.
 func (c *Config) proxyWarnings() (out []string) {
-	if len(c.TrustedProxies) == 0 {
-		return nil
-	}
-	if c.ProxyProtocol == nil {
-		out = append(out, "proxy_protocol: it is not set, so clients can choose their address behind a proxy that "+
-			"only passes bytes on; list the listeners to which the proxies send the PROXY protocol, such as [sips], "+
-			"or write none")
-	}
-	if c.ForwardedHeader == "" {
-		out = append(out, "forwarded_header: it is not set, so clients can hide their address with the header that "+
-			"the proxy does not write; set it to X-Forwarded-For, Forwarded or none")
-	}
 	if !slices.Contains(c.ProxyProtocol, "https") {
-		return out
+		return nil
 	}
 	for _, p := range c.Peers {
 		ip, err := netip.ParseAddr(hostIn(p.Addr))

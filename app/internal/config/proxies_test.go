@@ -13,8 +13,9 @@ func TestProxySettings(t *testing.T) {
 	const header = "forwarded_header: X-Forwarded-For\n"
 	for _, c := range []struct{ text, problems, warnings string }{
 		{"", "", ""},
-		{trusted, "", "proxy_protocol forwarded_header"},
-		{trusted + header, "", "proxy_protocol"},
+		{trusted, "proxy_protocol forwarded_header", ""},
+		{trusted + header, "proxy_protocol", ""},
+		{trusted + "proxy_protocol: [sips]", "forwarded_header", ""},
 		{trusted + header + "proxy_protocol: [sips]", "", ""},
 		{trusted + header + "proxy_protocol: []", "", ""},
 		{trusted + "forwarded_header: none\nproxy_protocol: none", "", ""},

@@ -33,9 +33,18 @@ type balanced struct {
 	client *http.Client
 }
 
+// balancerHost differs from the address of the nodes, which call each other without the PROXY protocol.
+const balancerHost = "127.0.0.2"
+
+// trustBalancer lets the load balancer name its clients on some listeners.
+func trustBalancer(c *config.Config, listeners ...string) {
+	c.TrustedProxies, c.ProxyProtocol, c.ForwardedHeader = []string{balancerHost}, listeners, "none"
+}
+
 // dialAs connects as a load balancer does for a client.
 func dialAs(client, addr string) (net.Conn, error) {
-	c, err := net.Dial("tcp", addr)
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(balancerHost)}}
+	c, err := dialer.Dial("tcp", addr)
 	if err == nil {
 		_, err = fmt.Fprintf(c, "PROXY TCP4 %s 127.0.0.1 5000 443\r\n", client)
 	}
@@ -108,7 +117,8 @@ func (b *balanced) eventsOf(node int, user event.Principal) auditlog.Query[event
 func TestBehindBalancer(t *testing.T) {
 	t.Parallel()
 	x := newTrio(t, func(c *config.Config) {
-		c.TrustedProxies, c.PublicURL, c.Listen.Admin = []string{"127.0.0.1"}, "https://chat.contoso.test/", "127.0.0.1:0"
+		trustBalancer(c, "sip", "sips", "https", "admin")
+		c.PublicURL, c.Listen.Admin = "https://chat.contoso.test/", "127.0.0.1:0"
 	})
 	until(t, "every node has the demo's rooms, and knows the others", func() bool {
 		return !slices.ContainsFunc(x.nodes, func(n *Node) bool {

@@ -25,7 +25,7 @@ func TestCutOff(t *testing.T) {
 // The browsers of a node that is cut off are served by another node, and its SIP clients are sent away.
 func TestCutOffNodeRelaysBrowsers(t *testing.T) {
 	t.Parallel()
-	x := newTrio(t, func(c *config.Config) { c.TrustedProxies = []string{"127.0.0.1"} })
+	x := newTrio(t, func(c *config.Config) { trustBalancer(c, "https") })
 	cut := slices.IndexFunc(x.nodes, func(n *Node) bool { return !n.raft.IsLeader() })
 	n := x.nodes[cut]
 	until(t, "the node has the demo's rooms, and knows that another node serves", func() bool {

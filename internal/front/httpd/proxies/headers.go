@@ -33,22 +33,13 @@ func (t *Trust) client(r *http.Request) (none netip.Addr) {
 		t.warn(&t.headerSaid, "X-Forwarded-For and Forwarded are ignored, because their sender is not in trusted_proxies", peer)
 		return none
 	}
-	a, b := t.nearest(plain, hostOf), t.nearest(standard, forwardedFor)
-	switch header := t.settings.ForwardedHeader; {
-	case strings.EqualFold(header, "X-Forwarded-For"):
-		return a
-	case strings.EqualFold(header, "Forwarded"):
-		return b
-	case header != "":
-		return none
-	case len(standard) == 0 || a == b:
-		return a
-	case len(plain) == 0:
-		return b
+	// Most proxies write one of the two, and pass the other on as the client has sent it.
+	switch strings.ToLower(t.settings.ForwardedHeader) {
+	case "x-forwarded-for":
+		return t.nearest(plain, hostOf)
+	case "forwarded":
+		return t.nearest(standard, forwardedFor)
 	}
-	// Most proxies write one of the two and pass the other on as the client has sent it. Nothing tells which.
-	t.warn(&t.headerSaid, "X-Forwarded-For and Forwarded are ignored, because they name different clients; "+
-		"set forwarded_header to the one that the proxy writes", peer)
 	return none
 }
 

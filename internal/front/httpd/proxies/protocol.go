@@ -31,10 +31,6 @@ func (t *Trust) Port(name string) Port { return Port{t, name} }
 // requires reports whether trusted proxies must send a header.
 func (p Port) requires() bool { return slices.Contains(p.trust.settings.ProxyProtocol, p.name) }
 
-// guesses reports whether trusted proxies may send a header or not. Section 2 of the protocol's specification forbids
-// that; it is for configurations without the setting.
-func (p Port) guesses() bool { return p.trust.settings.ProxyProtocol == nil }
-
 // place returns where a panic on a connection of the listener is counted.
 func (p Port) place() panics.Place {
 	if p.name == "sip" || p.name == "sips" {
@@ -79,7 +75,7 @@ func (l *listener) run() {
 			continue
 		}
 		trusted := l.port.trust.has(hostOf(c.RemoteAddr().String()))
-		if trusted && (l.port.requires() || l.port.guesses()) {
+		if trusted && l.port.requires() {
 			go l.readHeaderOrClose(c)
 			continue
 		}
@@ -104,7 +100,6 @@ func (l *listener) readHeader(c net.Conn) {
 	h, err := proxyproto.Read(in)
 	missing := errors.Is(err, proxyproto.ErrNoProxyProtocol) || errors.Is(err, os.ErrDeadlineExceeded)
 	switch {
-	case missing && l.port.guesses():
 	case missing:
 		l.port.refuse("it comes from a trusted proxy without the PROXY protocol, which proxy_protocol requires",
 			out.client)

@@ -19,9 +19,9 @@ const warnEvery = time.Minute
 // Settings say who may name a client, and how. They are the keys of the configuration with the same names.
 type Settings struct {
 	TrustedProxies []netip.Prefix
-	// ProxyProtocol has the listeners that require the PROXY protocol from proxies. If it is nil, all listeners guess.
+	// ProxyProtocol has the listeners that require the PROXY protocol from proxies. The others refuse it.
 	ProxyProtocol []string
-	// ForwardedHeader is the only header that counts; with "none" no header does. If it is empty, both do.
+	// ForwardedHeader is the only header that counts: X-Forwarded-For or Forwarded. Otherwise none does.
 	ForwardedHeader string
 }
 

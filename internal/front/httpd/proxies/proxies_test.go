@@ -52,7 +52,7 @@ func TestHeaders(t *testing.T) {
 		{"10.0.0.1", "", "for=192.0.2.66, for=_hidden, for=10.0.0.2", "10.0.0.2", ""},
 		{"10.0.0.1", "", "for=192.0.2.66, proto=https", "10.0.0.1", ""},
 		{"10.0.0.1", "192.0.2.1", "for=192.0.2.1", "192.0.2.1", ""},
-		{"10.0.0.1", "192.0.2.1", "for=192.0.2.66", "10.0.0.1", "different clients"},
+		{"10.0.0.1", "192.0.2.1", "for=192.0.2.66", "192.0.2.1", ""},
 		{"192.0.2.1", "192.0.2.66", "", "192.0.2.1", "not in trusted_proxies"},
 		{"127.0.0.1", "", "for=192.0.2.66", "127.0.0.1", "not in trusted_proxies"},
 		{"node", "192.0.2.1", "", "192.0.2.1", ""},
@@ -65,6 +65,10 @@ func TestHeaders(t *testing.T) {
 		}
 		var said bytes.Buffer
 		trust := trusting(&said, "10.0.0.0/28")
+		trust.settings.ForwardedHeader = "X-Forwarded-For"
+		if c.plain == "" {
+			trust.settings.ForwardedHeader = "Forwarded"
+		}
 		seen(trust, c.peer, h)
 		got := seen(trust, c.peer, h)
 		if lines := min(len(c.said), 1); got != c.want || !strings.Contains(said.String(), c.said) || strings.Count(said.String(), "\n") != lines {
@@ -86,6 +90,7 @@ func TestOnlyTheNamedHeaderCounts(t *testing.T) {
 		{"Forwarded", "10.0.0.1", both, "192.0.2.2"},
 		{"Forwarded", "10.0.0.1", http.Header{"X-Forwarded-For": {"192.0.2.1"}}, "10.0.0.1"},
 		{"none", "10.0.0.1", both, "10.0.0.1"},
+		{"", "10.0.0.1", http.Header{"X-Forwarded-For": {"192.0.2.1"}}, "10.0.0.1"},
 		{"none", "node", both, "192.0.2.1"},
 	} {
 		trust := trusting(io.Discard, "10.0.0.0/28")
@@ -111,6 +116,7 @@ func FuzzForged(f *testing.F) {
 	f.Fuzz(func(t *testing.T, forged string) {
 		host := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(forged)
 		for name, own := range map[string]string{"X-Forwarded-For": "192.0.2.1", "Forwarded": `for=192.0.2.1;host="` + host + `"`} {
+			trust.settings.ForwardedHeader = name
 			seen(trust, "10.0.0.1", http.Header{name: {forged}})
 			if got := seen(trust, "10.0.0.1", http.Header{name: {forged + ", " + own}}); got != "192.0.2.1" {
 				t.Errorf("%s after %q: %s", name, forged, got)
@@ -128,14 +134,12 @@ func TestProtocol(t *testing.T) {
 	}
 	body := strings.Repeat("PUBLISH ", 100) // more than is read with the header
 	for _, c := range []struct{ setting, trusted, header, from, said string }{
-		{"", "127.0.0.1/32", line, "192.0.2.1", ""},
-		{"", "127.0.0.1/32", string(binary), "2001:db8::1", ""},
+		{"", "127.0.0.1/32", line, "", "not in proxy_protocol"},
 		{"", "127.0.0.1/32", "", "127.0.0.1", ""},
-		{"", "127.0.0.1/32", "PROXY UNKNOWN\r\n", "127.0.0.1", ""},
-		{"", "127.0.0.1/32", "PROXY TCP4 somebody\r\n", "", "not valid"},
-		{"", "10.0.0.0/28", "", "127.0.0.1", ""},
-		{"", "10.0.0.0/28", line, "", "not in trusted_proxies"},
 		{"", "10.0.0.0/28", string(binary), "", "not in trusted_proxies"},
+		{"sips", "127.0.0.1/32", string(binary), "2001:db8::1", ""},
+		{"sips", "127.0.0.1/32", "PROXY UNKNOWN\r\n", "127.0.0.1", ""},
+		{"sips", "127.0.0.1/32", "PROXY TCP4 somebody\r\n", "", "not valid"},
 		{"sips", "127.0.0.1/32", line, "192.0.2.1", ""},
 		{"sips", "127.0.0.1/32", "", "", "proxy_protocol requires"},
 		{"sips", "10.0.0.0/28", "", "127.0.0.1", ""},
