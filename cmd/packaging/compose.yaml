@@ -36,7 +36,7 @@ services:
       - *archive
   n1:
     <<: *node
-    ports: ["15010-15012:15010-15012", "15010:15010/udp"]
+    ports: ["15011-15012:15011-15012"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n1}}
       - {type: volume, source: n1, target: /var/lib/parley}
@@ -44,7 +44,7 @@ services:
       - *archive
   n2:
     <<: *node
-    ports: ["15020-15022:15020-15022", "15020:15020/udp"]
+    ports: ["15021-15022:15021-15022"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n2}}
       - {type: volume, source: n2, target: /var/lib/parley}
@@ -52,7 +52,7 @@ services:
       - *archive
   n3:
     <<: *node
-    ports: ["15030-15032:15030-15032", "15030:15030/udp"]
+    ports: ["15031-15032:15031-15032"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n3}}
       - {type: volume, source: n3, target: /var/lib/parley}

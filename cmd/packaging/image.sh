@@ -38,7 +38,7 @@ umoci config --image "$image" --no-history --created "$created" --os linux --arc
 	--config.user $user:$user --config.workingdir /var/lib/parley --config.volume /var/lib/parley \
 	--config.env PATH=/usr/bin --config.env HOME=/var/lib/parley \
 	--config.entrypoint /usr/bin/parley --config.cmd serve --config.cmd=--config=/etc/parley/parley.yaml \
-	--config.exposedports 15010/tcp --config.exposedports 15010/udp --config.exposedports 15011/tcp --config.exposedports 15012/tcp \
+	--config.exposedports 15011/tcp --config.exposedports 15012/tcp \
 	--config.label org.opencontainers.image.title=parley --config.label "org.opencontainers.image.version=$VERSION" \
 	--config.label org.opencontainers.image.licenses=Apache-2.0
 mkdir -p "$dist"

@@ -159,10 +159,10 @@ func compose(t *testing.T) {
 		}
 		return c
 	}
-	sips := func(name string) string { // the middle one of the published range
+	sips := func(name string) string { // the first of the published range
 		var first int
 		_, _ = fmt.Sscanf(file.Services[name].Ports[0], "%d", &first)
-		return fmt.Sprintf("%s:%d", name, first+1)
+		return fmt.Sprintf("%s:%d", name, first)
 	}
 	admin := service("admin")
 	e.until(admin, init)

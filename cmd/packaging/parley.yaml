@@ -6,7 +6,7 @@ data: data # in a package a link to /var/lib/parley
 domain: example.com
 host: 192.0.2.1 # where clients and the other nodes reach this machine
 listen:
-  sip: ":15010" # TCP and UDP
+  # sip: ":15010" # TCP and UDP, not encrypted
   sips: ":15011"
   https: ":15012"
   peer: ":15013"

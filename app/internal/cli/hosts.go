@@ -107,10 +107,11 @@ func (a *app) openPool(what string) (*pooldir.Pool, error) {
 
 const nameHelp = "further `NAME` or IP address for the certificates of the nodes, such as that of a load balancer; can be repeated"
 
-// oneNameFlags adds the options of a new pool that clients know by one name.
-func oneNameFlags(cmd *cobra.Command, o *pooldir.Options) {
+// addressFlags adds the options that say how clients reach a new pool.
+func addressFlags(cmd *cobra.Command, o *pooldir.Options) {
 	cmd.Flags().StringArrayVar(&o.Names, "name", nil, nameHelp)
 	cmd.Flags().BoolVar(&o.SamePorts, "same-ports", false, "give every node the ports of the first one; needs --host")
+	cmd.Flags().BoolVar(&o.PlainSIP, "plain-sip", false, pooldir.PlainSIPHelp)
 }
 
 // warnPermitted says that clients need the new certificate of the authority, if there is one.

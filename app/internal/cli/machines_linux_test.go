@@ -180,7 +180,8 @@ func (m *machines) status(dir, node string) map[string]adminapi.NodeStatus {
 func TestThreeMachines(t *testing.T) {
 	m := newMachines(t, map[string][]string{"m1": {"10.77.0.1/24", "fd77::1/64"}, "m2": {"10.77.0.2/24", "fd77::2/64"}, "m3": {"10.77.0.3/24", "fd77::3/64"}, "m4": {"10.77.0.4/24", "fd77::4/64"}, "desk": {"10.77.0.9/24", "fd77::9/64"}})
 	desk := filepath.Join(t.TempDir(), "pool")
-	out := m.must("desk", "pool", "init", "--dir", desk, "--domain", "example.test", "--host", "n1=10.77.0.1", "--host", "n2=10.77.0.2", "--host", "n3=fd77::3")
+	out := m.must("desk", "pool", "init", "--dir", desk, "--domain", "example.test", "--plain-sip",
+		"--host", "n1=10.77.0.1", "--host", "n2=10.77.0.2", "--host", "n3=fd77::3")
 	for _, record := range []string{"_sip._tcp.example.test. 3600 IN SRV 0 0 15010 n1.example.test.", "_sips._tcp.example.test. 3600 IN SRV 0 0 15021 n2.example.test.",
 		"_sipinternaltls._tcp.example.test. 3600 IN SRV 0 0 15031 n3.example.test.", "n1.example.test. 3600 IN A 10.77.0.1", "n3.example.test. 3600 IN AAAA fd77::3"} {
 		if !strings.Contains(out, record+"\n") {

@@ -31,7 +31,7 @@ func (a *app) poolInitCmd() *cobra.Command {
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
 	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, server.BasePortHelp)
-	oneNameFlags(cmd, &o)
+	addressFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Demo, "demo", false, "add demo users and rooms, and let clients on this machine sign in without a password")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if a.Dir == "" {

@@ -32,7 +32,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 	f.StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the machine of NODE; repeat for each node")
 	f.IntVar(&pool.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	f.IntVar(&pool.BasePort, "base-port", 15000, server.BasePortHelp)
-	oneNameFlags(cmd, &pool)
+	addressFlags(cmd, &pool)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if cmd.Flags().Changed("prepare") {
 			return a.prepareRestore(cmd, args[0], prepare, options)

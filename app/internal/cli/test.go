@@ -92,6 +92,7 @@ func (a *app) aimTest(ctx context.Context, t *synthetic.Message, dir *pooldir.Po
 	case err != nil:
 		return false, err
 	case balancer == nil:
+		secure = secure || len(t.Targets) == 0 && dir.LacksPlainSIP()
 		return secure, t.FromDir(ctx, dir, a.Server, secure)
 	case a.Dir == "": // the directory is that of the sandbox
 		return false, errNoSIPAddress

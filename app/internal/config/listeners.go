@@ -36,6 +36,9 @@ func (c *Config) Listeners() []Listener {
 // HasSIP reports whether the node listens for SIP clients.
 func (c *Config) HasSIP() bool { return c.Listen.SIP != "" || c.Listen.SIPS != "" }
 
+// ExposesPlainSIP reports whether other machines can reach the node by SIP without TLS.
+func (c *Config) ExposesPlainSIP() bool { return c.Listen.SIP != "" && !IsLoopback(c.Listen.SIP) }
+
 // lookupWithin limits the lookup of one host name.
 const lookupWithin = 2 * time.Second
 

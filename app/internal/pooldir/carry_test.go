@@ -21,6 +21,7 @@ oidc: {issuer: "https://login.a.test", client_id: chat, client_secret_file: secr
 mail_servers: [{name: relay, address: "mail.a.test:25", hello: n1.a.test}]
 trusted_proxies: [10.0.0.5]
 forwarded_header: Forwarded
+proxy_protocol: none
 feeds: [{name: f, adapter: lyncxml, dir: ../archive, every: 1m}]
 `
 
@@ -80,6 +81,31 @@ func TestAddedNodeGetsPoolWideSettings(t *testing.T) {
 	}
 }
 
+func TestPlainSIPOnlyOnLoopbackOrOnRequest(t *testing.T) {
+	for _, c := range []struct {
+		first, added string
+		requested    bool
+		want         string
+	}{
+		{"127.0.0.1", "127.0.0.2", false, "127.0.0.1:20010 127.0.0.2:20020"},
+		{"192.0.2.1", "192.0.2.2", false, " "},
+		{"192.0.2.1", "192.0.2.2", true, ":20010 :20020"},
+	} {
+		o := Options{Nodes: 1, Domain: "a.test", BasePort: 20000, Hosts: []string{c.first}, PlainSIP: c.requested}
+		p, err := Init(t.TempDir(), o, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		added, _, err := p.AddNode("n2", c.added, "", time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := checked(t, p.Nodes[0]).Listen.SIP + " " + checked(t, added).Listen.SIP; got != c.want {
+			t.Errorf("%+v: listen.sip is %q", c, got)
+		}
+	}
+}
+
 func TestRestoredServerKeepsAChosenBackupInterval(t *testing.T) {
 	for was, want := range map[time.Duration]time.Duration{24 * time.Hour: time.Hour, time.Minute: time.Minute} {
 		server := Server{BackupDir: t.TempDir(), Passphrase: []byte("a long passphrase\n"), HourlyBackups: true}
@@ -120,7 +146,7 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	carried, err := p.TakeSettings(old.PoolWide([]byte("key")), time.Now())
-	const taken = "backup.keep files.blocked limits.posts_per_minute mail_servers organisation mail"
+	const taken = "backup.keep files.blocked limits.posts_per_minute mail_servers organisation proxy_protocol mail"
 	const left = "admin.credentials backup.dir backup.passphrase_file feeds files.clamd forwarded_header oidc " +
 		"tls.acme trusted_proxies"
 	if err != nil || strings.Join(carried.Taken, " ") != taken || strings.Join(carried.Left, " ") != left {

@@ -40,7 +40,7 @@ listen:{{if .Wide}} # on every address of this machine; put one before the port 
   # sip: {{.Addr 0}}
   # sips: {{.Addr 1}}
 {{- else}}
-  sip: {{.Addr 0}} # TCP and UDP
+  {{if not .HasPlainSIP}}# {{end}}sip: {{.Addr 0}} # TCP and UDP, not encrypted
   sips: {{.Addr 1}}
 {{- end}}
   https: {{.Addr 2}}
@@ -141,6 +141,9 @@ func (d configData) Host() string { return d.host(d.index) }
 
 // Wide reports whether the node can be reached from other machines.
 func (d configData) Wide() bool { return d.Host() != "" && !loopback(d.Host()) }
+
+// HasPlainSIP reports whether the node listens for SIP without TLS, which it does only on loopback or on request.
+func (d configData) HasPlainSIP() bool { return d.PlainSIP || !d.Wide() }
 
 // Addr returns the address on which a service of the node listens, as a value in YAML.
 func (d configData) Addr(service int) string {

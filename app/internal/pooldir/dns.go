@@ -63,6 +63,14 @@ func (p *Pool) LacksSIP() bool {
 	})
 }
 
+// LacksPlainSIP reports whether the configurations of all nodes can be read, and none has listen.sip.
+func (p *Pool) LacksPlainSIP() bool {
+	return !slices.ContainsFunc(p.Nodes, func(n Node) bool {
+		c, err := n.Load(nil)
+		return err != nil || c.Listen.SIP != ""
+	})
+}
+
 // srvTarget returns the name and port of a listener in an SRV record. ok is false if other machines cannot reach it.
 func srvTarget(c *config.Config, listener string) (target, port string, ok bool) {
 	_, port, err := net.SplitHostPort(listener)

@@ -150,7 +150,7 @@ func (p *Pool) options() (o Options, hash string, err error) {
 		return o, "", err
 	}
 	o = Options{Nodes: len(p.Nodes), Domain: c.Domain, PoolURI: c.PoolURI, Demo: c.Demo, SamePorts: p.samePorts()}
-	o.NoSIP = !c.HasSIP()
+	o.NoSIP, o.PlainSIP = !c.HasSIP(), c.ExposesPlainSIP()
 	if o.Names, err = p.names(); err != nil {
 		return o, "", err
 	}

@@ -63,6 +63,9 @@ const MaxNodes = adminapi.MaxNodes
 // maxVoters limits the voters. Each voter makes commits wait for more disks, and five already survive two losses.
 const maxVoters = 5
 
+// PlainSIPHelp describes the option of the commands that sets Options.PlainSIP.
+const PlainSIPHelp = "also accept SIP without TLS from other machines; its messages are not encrypted"
+
 // Options say what Init writes.
 type Options struct {
 	Nodes      int
@@ -87,6 +90,8 @@ type Options struct {
 	Trial bool
 	// NoSIP: the nodes do not listen for SIP clients.
 	NoSIP bool
+	// PlainSIP: the nodes accept SIP without TLS even if other machines can reach them.
+	PlainSIP bool
 	// Server has the further settings of a pool that began with `parley init`.
 	Server Server
 }

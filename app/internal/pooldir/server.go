@@ -179,6 +179,9 @@ func (o Options) Listeners() []config.Listener {
 	d := configData{Options: o, index: 1}
 	c := config.Config{Listen: config.Listen{SIP: d.listen(portSIP), SIPS: d.listen(portSIPS),
 		HTTPS: d.listen(portHTTPS), Peer: d.listen(portPeer), Ops: d.listen(portOps)}}
+	if !d.HasPlainSIP() {
+		c.Listen.SIP = ""
+	}
 	if o.NoSIP {
 		c.Listen.SIP, c.Listen.SIPS = "", ""
 	}

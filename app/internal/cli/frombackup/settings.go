@@ -27,7 +27,8 @@ func SettingsToDo(r backup.Restored, where string) (steps []string) {
 	}
 	if s.AcceptsSIP {
 		steps = append(steps, "The listeners (section listen) were NOT carried over, so SIP ports are open. "+
-			"If the old pool had no SIP, remove listen.sip and listen.sips from "+where+".")
+			"If the old pool had no SIP, remove listen.sip and listen.sips from "+where+". "+
+			"If clients on other machines use SIP without TLS, set listen.sip there.")
 	}
 	if slices.Contains(s.Taken, "oidc.only") {
 		steps = append(steps, "oidc.only stays in force, so no person can sign in until you complete the section oidc "+

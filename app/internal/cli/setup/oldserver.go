@@ -140,7 +140,7 @@ func (old *oldServer) changesForAddress(host string, chosen []config.Listener, i
 	if moved {
 		out["host"] = host
 	}
-	for _, l := range chosen {
+	for _, l := range old.withPlainSIP(chosen) {
 		address, port, err := net.SplitHostPort(values[l.Key])
 		if err != nil { // the service is switched off
 			continue
@@ -159,6 +159,31 @@ func (old *oldServer) changesForAddress(host string, chosen []config.Listener, i
 	return out
 }
 
+// withPlainSIP adds the listener for SIP without TLS that a new server lacks, so that the old server's moves with the
+// others. It stays on loopback if it was there.
+func (old *oldServer) withPlainSIP(chosen []config.Listener) []config.Listener {
+	secure := addrOf(chosen, "listen.sips")
+	if secure == "" || addrOf(chosen, "listen.sip") != "" {
+		return chosen
+	}
+	address, _, _ := net.SplitHostPort(secure)
+	if !old.ExposesPlainSIP() {
+		address = "127.0.0.1"
+	}
+	plain := config.Listener{Key: "listen.sip", Addr: net.JoinHostPort(address, strconv.Itoa(portOf(secure)-1))}
+	return append(slices.Clone(chosen), plain)
+}
+
+// addrOf returns the address of the listener with a key, or nothing.
+func addrOf(listeners []config.Listener, key string) string {
+	for _, l := range listeners {
+		if l.Key == key {
+			return l.Addr
+		}
+	}
+	return ""
+}
+
 // changesForOptions returns the settings of a single server in which the options differ from the old configuration.
 func (old *oldServer) changesForOptions(o *options, p *plan) changes {
 	out := old.changesForAddress(p.host, p.pool.Listeners(), func(key string) bool {
@@ -169,6 +194,9 @@ func (old *oldServer) changesForOptions(o *options, p *plan) changes {
 	}
 	if o.noSIP && old.HasSIP() {
 		out["listen.sip"], out["listen.sips"] = nil, nil
+	}
+	if o.plainSIP && !old.ExposesPlainSIP() {
+		out["listen.sip"] = addrOf(p.pool.Listeners(), "listen.sip")
 	}
 	switch acme := p.pool.Server.ACME; {
 	case p.certFile != "":

@@ -30,7 +30,7 @@ type options struct {
 	acmeDirectory, acmeEmail string
 	backupDir, archiveDir    string
 	basePort, httpsPort      int
-	noSIP                    bool
+	noSIP, plainSIP          bool
 	source                   string // the backup of --restore
 	restore                  frombackup.RestoreOptions
 	notifications            notifications
@@ -70,6 +70,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.BoolVar(&o.noSIP, "no-sip", false, "open no ports for SIP clients; people chat in the web client")
+	f.BoolVar(&o.plainSIP, "plain-sip", false, pooldir.PlainSIPHelp)
 	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
 }
 
@@ -146,7 +147,7 @@ func (o options) plan() (p *plan, err error) {
 	}
 	// The host is a further name too, so that nodes which are added later can answer for it.
 	p.pool = pooldir.Options{Nodes: 1, Domain: strings.ToLower(o.domain), BasePort: o.basePort,
-		Hosts: names, Names: names, SamePorts: true, Exists: true, NoSIP: o.noSIP}
+		Hosts: names, Names: names, SamePorts: true, Exists: true, NoSIP: o.noSIP, PlainSIP: o.plainSIP}
 	if o.source != "" {
 		p.pool.Domain = "example.com" // passes the check, until the restore has read the domain of the backup
 	}
@@ -193,6 +194,8 @@ func (o options) check() error {
 	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
 		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords, " +
 			"--prepared, --trial and --closed need --restore")
+	case o.noSIP && o.plainSIP:
+		return errors.New("give either --no-sip or --plain-sip, not both")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():
