@@ -23,9 +23,19 @@ const maxFailures = 5
 func (c *client) asked(m *flow.Message, st *chat.State, user event.Principal) *signin.Request {
 	u, _ := st.User(user)
 	now := time.Now()
-	return &signin.Request{Message: m, User: user, Secret: &u.Secret, Origin: u.Info.Origin, Domain: st.Domain(), Realm: quoteText(c.front.realm(st)),
-		Now: now, Tag: newTag,
-		DevicePasswords: devicePasswordsOf(st, user, now), OnlyDevicePasswords: onlyDevicePasswords(st, user)}
+	return &signin.Request{
+		Message: m, User: user, Secret: &u.Secret, Origin: u.Info.Origin, Now: now, Tag: newTag,
+		Domain: st.Domain(), Realm: quoteText(c.front.realm(st)), HasDirectory: hasDirectory(st),
+		DevicePasswords: devicePasswordsOf(st, user, now), OnlyDevicePasswords: st.NeedsDevicePassword(user),
+		PoolNeedsDevicePasswords: st.NeedsDevicePassword(""),
+	}
+}
+
+func hasDirectory(st *chat.State) bool {
+	for range st.Sources() {
+		return true
+	}
+	return false
 }
 
 // authenticate checks the credentials of a request. If they are missing, wrong, or one step of several, it answers
@@ -156,34 +166,10 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	}
 }
 
-// earnsTrust reports whether a REGISTER that Digest has proven also proves the client's later requests. In Microsoft's
-// dialect, nothing but REGISTER is challenged.
-func (c *client) earnsTrust(m *flow.Message) bool {
-	switch {
-	case c.signin.Scheme() != signin.Digest || c.overUDP():
-		return false
-	case c.front.cfg.ChallengeEveryRequest || c.signin.DevicePassword() != "":
-		return false
-	case c.front.isProxy(c.signin.Source): // it may be a relay that adds no Via
-		return false
-	}
-	return c.mark.epid != "" && supports(m, "gruu-10")
-}
-
-// trusted reports whether a request outside a dialog needs no credentials. Nothing on the connection may ever have
-// pointed to a proxy or a second device.
-func (c *client) trusted(m *flow.Message) bool {
-	if !c.hasTrust || c.shared() || m.Is("REGISTER") || c.signer() != nil {
-		return false
-	}
-	k := markOf(m)
-	return k.way == c.mark.way && k.epid == c.mark.epid
-}
-
 // admit finds the user who sent a request outside a dialog. If the request is not accepted, it answers it and returns "".
 //
-// Each request needs a proof of its own, a signature, Digest credentials or the word of a front end, unless it is trusted
-// or the listener has no challenges.
+// Each request needs a proof of its own: a signature, Digest credentials or the word of a front end. The connection is
+// no proof, because a relay that adds no Via may bring several clients on it.
 func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	from := c.claimed(m)
 	if from == "" {
@@ -210,13 +196,7 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	if c.signedIn() {
 		c.front.record(c.in)
 	}
-	switch {
-	case c.unchallenged():
-	case c.trusted(m):
-		c.front.warnAboutPeer(&c.front.warnings.digestException, "a SIP request was accepted without a Digest check",
-			c.conn.Remote().String(), "behind a relay that adds no Via, another client could send as "+from.Address()+
-				"; set sip.challenge_every_request, unless a program answers challenges only when it registers")
-	case !c.authenticate(m, st, from):
+	if !c.unchallenged() && !c.authenticate(m, st, from) {
 		return ""
 	}
 	if !c.enabled(m, st, from) {

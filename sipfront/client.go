@@ -39,7 +39,6 @@ type client struct {
 	name     event.Principal          // user whose messages belong to this client; empty: none has arrived
 	mark     mark                     // of its last registration, or else of its first request
 	in       *signIn                  // nil: it has not signed in
-	hasTrust bool                     // see earnsTrust
 	endpoint event.Endpoint           // from REGISTER
 	contacts []contact                // contacts of its registration
 	plain    map[event.RoomID]*dialog // dialogs of an ordinary client, by room

@@ -86,8 +86,6 @@ type Config struct {
 
 	// SIPProxies are the addresses behind which login throttling counts for each account.
 	SIPProxies []netip.Prefix
-	// ChallengeEveryRequest also asks a client for Digest credentials that has registered on its own connection.
-	ChallengeEveryRequest bool
 
 	FrontEnds   []FrontEnd                                                  // SIP servers that are known by their certificates
 	Certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, error) // returns what the node shows when it calls one of them

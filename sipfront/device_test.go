@@ -141,7 +141,7 @@ func challengedWithUDP(c *sipfront.Config) {
 func TestSecondDevice(t *testing.T) {
 	s := serve(t, challenged)
 	same := func(*device) {}
-	microsoft := func(d *device) { // only this dialect is trusted after a registration
+	microsoft := func(d *device) {
 		d.from += ";epid=e"
 		d.more = append(d.more, "Supported: gruu-10")
 	}
@@ -192,20 +192,13 @@ func TestSecondDevice(t *testing.T) {
 	}
 }
 
-// A client that is alone on its connection and has registered is challenged again, unless it has Microsoft's dialect.
-func TestDirectDevice(t *testing.T) {
+// Behind a relay without a Via of its own, anybody can copy what identifies a registered client.
+func TestNoRequestWithoutCredentials(t *testing.T) {
 	s := serve(t, challenged)
-	ordinary := s.wire().device("desk", 5001)
-	ordinary.do(enrolling)
-	ordinary.challenged(outside)
-
-	d := s.wire().microsoftDevice("desk", 5001)
-	d.do(enrolling)
-	d.from = strings.Replace(d.from, "tag=", "tag=x", 1)
-	for _, a := range outside[1:] {
-		if m := d.try(a); m.Status() != 200 {
-			t.Errorf("%s from %s: %s", a.method, d.from, m.Start)
-		}
+	for _, d := range []*device{s.wire().device("desk", 5001), s.wire().microsoftDevice("desk", 5001)} {
+		d.do(enrolling)
+		d.challenged(outside)
+		d.do(writing("help"))
 	}
 }
 

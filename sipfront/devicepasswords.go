@@ -25,12 +25,6 @@ func devicePasswordsOf(st *chat.State, user event.Principal, now time.Time) (all
 	return all
 }
 
-// onlyDevicePasswords reports whether neither the password of a user's account nor Kerberos admits a device.
-func onlyDevicePasswords(st *chat.State, user event.Principal) bool {
-	return st.DevicePasswordsRequired() || !st.PasswordSuffices(user) ||
-		st.CheckWithoutProvider(user, event.DoorSIP) != nil
-}
-
 // noteCredential keeps with a client's sign-in what the client has last proven itself with.
 func (c *client) noteCredential() {
 	if c.in != nil && c.signin.Scheme() != "" { // otherwise a front end vouches for it, or it needs no proof
@@ -45,7 +39,7 @@ func (in *signIn) lostCredential(st *chat.State, now time.Time) bool {
 	case password == nil:
 		return st.CheckSuspension(in.user, at) != nil
 	case *password == "":
-		return onlyDevicePasswords(st, in.user)
+		return st.NeedsDevicePassword(in.user)
 	default:
 		stored, _ := st.SignIn(in.user, *password)
 		return !st.DevicePasswordWorks(in.user, *password, at) || st.DevicePasswordSuspended(&stored, at)

@@ -2,8 +2,7 @@ package sipfront_test
 
 import (
 	"crypto/sha256"
-	"log/slog"
-	"net/netip"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/sipfront"
 	"parley/sipfront/siptest"
 )
 
@@ -93,7 +91,15 @@ func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
 	check(t, byAccount, byDevice)
 	wantSuspended(t, s.dial("alice", withPassword("first", false)).Register(), 503)
 
-	secret := event.Secret{Sealed: s.vault.Secret(principal("alice"), domain, "second", true).Sealed}
+	s.enrolAlice(browser, "second")
+	s.wantRefused("alice", "no valid device password", withPassword("parley", false))
+	s.client("alice", withPassword("second", false)).Join(lobby)
+}
+
+// enrolAlice lets her browser add a second factor, and then make a device password.
+func (s *server) enrolAlice(browser event.SignInID, devicePassword string) {
+	s.t.Helper()
+	secret := event.Secret{Sealed: s.vault.Secret(aliceURI, domain, devicePassword, true).Sealed}
 	s.byWeb("alice", &chat.AddFactor{
 		SignIn:   browser,
 		Factor:   chat.NewFactor{Factor: "app", Type: event.FactorTOTP, Secret: secret},
@@ -101,40 +107,36 @@ func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
 	})
 	s.byWeb("alice",
 		&chatcmd.IssueDevicePassword{SignIn: browser, ID: chat.SignInIDOf(1), Name: "Phone", Sealed: secret.Sealed})
-	s.wantRefused("alice", "no valid device password", withPassword("parley", false))
-	s.client("alice", withPassword("second", false)).Join(lobby)
 }
 
-// Behind a relay without a Via of its own, anybody can copy what identifies a registered client.
-func TestNoRequestWithoutCredentials(t *testing.T) {
-	for name, c := range map[string]struct {
-		challengeAll, devicePassword bool
-		proxies                      []netip.Prefix
-		want                         int
-	}{
-		"by default":              {want: 200},
-		"challenge_every_request": {challengeAll: true, want: 401},
-		"sip.proxies":             {proxies: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, want: 401},
-		"a device password":       {devicePassword: true, want: 401},
-	} {
-		log := &transcript{t: t}
-		s := signed(t, func(config *sipfront.Config) {
-			config.Logger = slog.New(slog.NewTextHandler(log, nil))
-			config.ChallengeEveryRequest = c.challengeAll
-			config.SIPProxies = c.proxies
-		})
-		if c.devicePassword {
-			s.issueDevicePassword("alice", event.DoorPage, "parley")
-			s.must(&chatcmd.SetDeviceRule{Required: true})
+func TestSecondFactorNeedsDevicePassword(t *testing.T) {
+	for _, ntlm := range []bool{false, true} {
+		s := signed(t)
+		browser, _ := s.issueDevicePassword("alice", event.DoorPage, "first")
+		byAccount, bob := s.client("alice", withPassword("parley", ntlm)), s.client("bob", withPassword("parley", ntlm))
+		s.enrolAlice(browser, "second")
+		byAccount.ExpectClosed()
+		s.wantRefused("alice", "Make one in the web client", withPassword("parley", ntlm))
+		byDevice := s.client("alice", withPassword("second", ntlm))
+		byDevice.Join(lobby)
+		bob.Join(lobby)
+		check(t, byAccount, byDevice, bob)
+		s.wantAlike(withPassword("a guess", ntlm), "alice", "bob", "nobody")
+	}
+}
+
+// wantAlike checks that the answers to a sign-in do not tell some accounts apart.
+func (s *server) wantAlike(change func(*siptest.Options), users ...string) {
+	s.t.Helper()
+	var answers []string
+	for _, user := range users {
+		m := s.dial(user, change).Register()
+		if m == nil {
+			s.t.Fatalf("%s gets no answer", user)
 		}
-		desk := s.wire().microsoftDevice("desk", 5001)
-		desk.do(enrolling)
-		if got := desk.try(writing("help")).Status(); got != c.want {
-			t.Errorf("%s: a request without credentials gets %d, want %d", name, got, c.want)
-		}
-		if warns := strings.Contains(log.String(), "without a Digest check"); warns != (c.want == 200) {
-			t.Errorf("%s: the server log warns: %t", name, warns)
-		}
-		desk.do(writing("help"))
+		answers = append(answers, fmt.Sprint(m.Start, m.Header("ms-diagnostics"), len(m.Headers("WWW-Authenticate"))))
+	}
+	if len(slices.Compact(answers)) != 1 {
+		s.t.Errorf("the answers to %v differ: %q", users, answers)
 	}
 }

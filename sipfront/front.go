@@ -75,7 +75,7 @@ type Front struct {
 	farewells farewells
 	wasCutOff bool // at the last sweep; guarded by sweeping
 	receipts  *receipts.Recorder
-	warnings  struct{ certificate, assertion, call, unlistedProxy, digestException rate.Sometimes }
+	warnings  struct{ certificate, assertion, call, unlistedProxy rate.Sometimes }
 	reader    readers
 	desk      commands.Desk
 	people    people.Index
@@ -138,7 +138,6 @@ func New(cfg Config, b Backend) (*Front, error) {
 		ChatURI: f.chatURI, Logger: f.log, Context: f.ctx, Read: f.reader.run, SubmitText: f.texts.Submit}
 	for _, limit := range []*rate.Sometimes{
 		&f.warnings.certificate, &f.warnings.assertion, &f.warnings.call, &f.warnings.unlistedProxy,
-		&f.warnings.digestException,
 	} {
 		limit.Interval = time.Minute
 	}

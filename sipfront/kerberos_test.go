@@ -57,6 +57,18 @@ func TestReplayedAndOutdatedTickets(t *testing.T) {
 		t.Errorf("the owner's post gets %d, and the sign-ins are %+v", status, s.signIns())
 	}
 
+	s.vault = newVault(t)
+	browser, _ := s.issueDevicePassword("alice", event.DoorPage, "first")
+	s.enrolAlice(browser, "second")
+	owner.ExpectClosed()
+	check(t, owner)
+	s.wantRefused("alice", "Kerberos is not enough", newToken())
+	s.wantAlike(func(o *siptest.Options) {
+		_, key := kdcmock.Token(t, keys, "alice", realm, service)
+		o.Kerberos = func(string) ([]byte, siptest.Keys) { return []byte("no ticket"), key }
+	}, "alice", "bob", "nobody")
+	s.must(&chat.ResetFactors{User: aliceURI})
+
 	token = newToken()
 	origin := event.Origin{PasswordChanged: event.Time(time.Now().Add(time.Second).UnixNano())}
 	s.pool.must(&chat.ChangeUser{User: aliceURI, Info: event.UserInfo{Enabled: true, Origin: origin}})

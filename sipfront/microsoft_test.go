@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
@@ -31,7 +32,7 @@ func TestServerCheck(t *testing.T) {
 	}
 }
 
-// Whatever From a NEGOTIATE has, the connection stays that of one client, whose later requests need no password.
+// Whatever From a NEGOTIATE has, the connection stays that of one client, and is closed when its sign-in ends.
 func TestNegotiate(t *testing.T) {
 	s := serve(t, challenged)
 	for _, from := range []string{"<sip:192.0.2.7:64100>", "<sip:anonymous@anonymous.invalid>", "<" + aliceURI + ">"} {
@@ -44,9 +45,10 @@ func TestNegotiate(t *testing.T) {
 		}
 		d := w.microsoftDevice("desk", 5001)
 		d.do(enrolling)
-		if m := d.try(inviting); m.Status() != 200 {
-			t.Errorf("after a NEGOTIATE from %s: %s", from, m)
-		}
+		d.do(inviting)
+		s.must(&chatcmd.SetDeviceRule{Required: true})
+		w.closed()
+		s.must(&chatcmd.SetDeviceRule{})
 	}
 }
 

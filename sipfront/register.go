@@ -60,7 +60,6 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	}
 	if len(wanted) > 0 || len(c.contacts) == 0 { // a query says nothing new about the device
 		c.mark, c.endpoint = markOf(m), ""
-		c.hasTrust = c.earnsTrust(m)
 	}
 	for i := range wanted {
 		if w := &wanted[i]; w.expires > 0 && w.instance != "" {

@@ -12,12 +12,17 @@ import (
 	"parley/sipfront/siptest"
 )
 
-// signed returns a server that offers NTLM, with passwords for alice and bob.
-func signed(t *testing.T, set ...func(*sipfront.Config)) *server {
+func newVault(t *testing.T) *passwords.Vault {
 	vault, err := passwords.NewVault(func() ([][]byte, error) { return [][]byte{bytes.Repeat([]byte{1}, 32)}, nil })
 	if err != nil {
 		t.Fatal(err)
 	}
+	return vault
+}
+
+// signed returns a server that offers NTLM, with passwords for alice and bob.
+func signed(t *testing.T, set ...func(*sipfront.Config)) *server {
+	vault := newVault(t)
 	s := serve(t, func(c *sipfront.Config) {
 		challenged(c)
 		c.Vault, c.Authentication = vault, []string{"kerberos", "ntlm", "digest"}
@@ -105,6 +110,22 @@ func TestSignedRefusals(t *testing.T) {
 	check(t, a)
 	if m := s.dial("alice", byNTLM).Register(); m == nil || m.Status() != 403 {
 		t.Errorf("with the old password: %v", m)
+	}
+}
+
+// Only a directory can check its passwords. The refusal says so without revealing which accounts it has.
+func TestRefusalInPoolWithDirectory(t *testing.T) {
+	s := signed(t)
+	s.must(&chat.SetDirectory{
+		Directory: "corp", Info: event.DirectoryInfo{URL: "u", BindDN: "b", Base: "DC=test"},
+		Secret: event.Secret{Sealed: []byte{1}},
+	})
+	s.must(&chat.ChangeUser{
+		User: principal("dora"), Info: event.UserInfo{Enabled: true, Origin: event.Origin{Directory: "corp"}},
+	})
+	for _, ntlm := range []bool{false, true} {
+		s.wantRefused("dora", "make a device password", withPassword("a guess", ntlm))
+		s.wantAlike(withPassword("a guess", ntlm), "dora", "alice", "nobody")
 	}
 }
 

@@ -143,7 +143,7 @@ func (in *signIn) over(now time.Time) bool {
 // signedIn reports whether the client has a sign-in, and forgets what belonged to one that has ended.
 func (c *client) signedIn() bool {
 	if c.in != nil && c.in.ended.Load() {
-		c.in, c.endpoint, c.contacts, c.plain, c.hasTrust = nil, "", nil, nil, false
+		c.in, c.endpoint, c.contacts, c.plain = nil, "", nil, nil
 		c.signin.End(c.front.nextFlow.Add(1))
 	}
 	return c.in != nil

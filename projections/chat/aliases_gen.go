@@ -1874,6 +1874,14 @@ func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
 	return s.state.MeetsFactorPolicy(in)
 }
 
+// NeedsDevicePassword reports whether neither an account's own password nor Kerberos admits a SIP device. A device
+// for which a front end vouches needs no credential. For an unknown account, the answer is that of the pool's policies.
+//
+// SIP cannot ask for a second factor. Nodes of release 0.7 ignore an enrolment, so it counts from Format08 on.
+func (s *State) NeedsDevicePassword(user event.Principal) bool {
+	return s.state.NeedsDevicePassword(user)
+}
+
 // NeedsFactor reports whether the pool requires a second factor of a user, because of a role or of everybody.
 //
 // Rule I6: If the pool requires a second factor, an account with a role cannot use the console without a factor, and
@@ -1890,7 +1898,7 @@ func (s *State) NeedsFactorToChat(user event.Principal) bool {
 	return s.state.NeedsFactorToChat(user)
 }
 
-// PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.
+// PasswordSuffices reports whether the pool lets an account's password alone admit a program.
 func (s *State) PasswordSuffices(user event.Principal) bool {
 	return s.state.PasswordSuffices(user)
 }

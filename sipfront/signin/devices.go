@@ -31,6 +31,10 @@ func (r *Request) allows(devicePassword event.SignInID) bool {
 	})
 }
 
+// refusedByPolicy reports whether even a stranger may learn that the account needs a device password. If the need is
+// the account's own, as with a second factor, only the right password or ticket reveals it.
+func (r *Request) refusedByPolicy() bool { return r.OnlyDevicePasswords && r.PoolNeedsDevicePasswords }
+
 // findDevicePassword returns the user's device password that a client has used, or nil.
 func (s *Server) findDevicePassword(r *Request, matches func(*passwords.Hashes) bool) *DevicePassword {
 	for i := range r.DevicePasswords {

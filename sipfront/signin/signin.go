@@ -98,6 +98,10 @@ type Request struct {
 
 	DevicePasswords     []DevicePassword // of that account
 	OnlyDevicePasswords bool             // neither the account's password nor Kerberos counts
+
+	// These are the same for all accounts, even unknown ones, so an answer to a stranger may depend on them.
+	PoolNeedsDevicePasswords bool // a policy demands device passwords of people
+	HasDirectory             bool // the pool syncs accounts from a directory
 }
 
 // Answer is the answer to a request. The zero value means that the user is authenticated.
@@ -168,11 +172,11 @@ func (s *Server) Challenge(f *Flow, r *Request, stale bool) Answer {
 		switch {
 		case scheme == Digest:
 			lines += s.digest.Challenge(&f.Digest, r.Realm, stale, s.MD5 && (f.md5 || s.old.only(f, r)), r.Now)
-		case signing && (scheme != Kerberos || s.Tickets != nil && !r.OnlyDevicePasswords):
+		case signing && (scheme != Kerberos || s.Tickets != nil && !r.refusedByPolicy()):
 			lines += sipae.Challenge(wireName(scheme), s.target(scheme), "")
 		}
 	}
-	if lines == "" && r.OnlyDevicePasswords && !f.Datagrams {
+	if lines == "" && r.refusedByPolicy() && !f.Datagrams {
 		return Answer{
 			Status: 403, Reason: "A Device Password Is Needed", Cause: "device_password", Code: 4016,
 			Text: "This pool requires device passwords, but sip.authentication has neither digest nor ntlm",
@@ -306,17 +310,17 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 		return Suspended()
 	case device != nil:
 		return s.answerRightDigest(f, r, p, verdict, device.ID)
-	case r.OnlyDevicePasswords:
+	case r.refusedByPolicy():
 		return s.refuseOtherPassword(f, r)
 	}
 	hashes, err := s.Vault.Open(r.User, r.Secret)
 	if err != nil {
 		return s.unreadable(r, err)
 	}
-	if len(hashes.SHA256) == 0 && r.Origin.Directory != "" {
-		return s.inDirectory(f, r)
-	}
 	verdict := s.verify(f, r, p, &hashes)
+	if verdict == digest.Good && r.OnlyDevicePasswords {
+		return needsDevicePassword()
+	}
 	if verdict != digest.Bad && verdict != digest.BadAlgorithm {
 		return s.answerRightDigest(f, r, p, verdict, "")
 	}
@@ -331,8 +335,19 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 			Text: "Write the user name as " + names[0], Wrong: true}
 	}
 	s.Guard.Wrong(r.User, f.source(r.User), r.Now)
-	// The answer is the same for an unknown user and a wrong password.
-	return Answer{Status: 403, Reason: "Forbidden", Cause: string(verdict), Code: 4004, Text: "Authentication failed", Wrong: true}
+	return wrongPassword(r, string(verdict))
+}
+
+// wrongPassword is the same for an unknown account, a wrong password, and a password that only a directory has. A
+// directory cannot check the hash that a client sends.
+func wrongPassword(r *Request, cause string) Answer {
+	a := Answer{Status: 403, Reason: "Forbidden", Cause: cause, Code: 4004, Text: "Authentication failed", Wrong: true}
+	if r.HasDirectory {
+		a.Reason = "Wrong Password, or That of the Directory"
+		a.Text += ". The password of the directory does not work with this client. " +
+			"Sign in with Kerberos, or make a device password in the web client"
+	}
+	return a
 }
 
 func (s *Server) verify(f *Flow, r *Request, p *digest.Credentials, hashes *passwords.Hashes) digest.Verdict {
@@ -378,15 +393,12 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 		return Suspended()
 	case device != nil:
 		return s.answerRightNTLM(f, r, cred, keys, device.ID)
-	case r.OnlyDevicePasswords:
+	case r.refusedByPolicy():
 		return s.refuseOtherPassword(f, r)
 	}
 	hashes, err := s.Vault.Open(r.User, r.Secret)
 	if err != nil {
 		return s.unreadable(r, err)
-	}
-	if len(hashes.SHA256) == 0 && r.Origin.Directory != "" {
-		return s.inDirectory(f, r)
 	}
 	if len(hashes.NT) == 0 && len(hashes.SHA256) > 0 {
 		s.Logger.Warn("an account has no password for NTLM; set the password again", slog.String("user", string(r.User)))
@@ -397,14 +409,19 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 	switch {
 	case errors.Is(err, ntlm.ErrPassword):
 		s.Guard.Wrong(r.User, f.source(r.User), r.Now)
-		a := s.Challenge(f, r, false) // the client asks the user again
-		a.Cause, a.Code, a.Text, a.Wrong = "bad_credentials", 4004, "Authentication failed", true
+		a := wrongPassword(r, "bad_credentials")
+		if !r.HasDirectory { // otherwise the user must read the text, which clients show only for a refusal
+			again := s.Challenge(f, r, false) // the client asks the user again
+			a.Status, a.Reason, a.Headers = again.Status, again.Reason, again.Headers
+		}
 		if bytes.Contains(r.Message.Get(flow.UserAgent), []byte("Sipe/")) { // seen of Debian's: it truncates the password at such a letter
 			a.Text += ". If the password has other letters than a to z, this client cannot send it"
 		}
 		return a
 	case err != nil:
 		return malformed(err.Error())
+	case r.OnlyDevicePasswords:
+		return needsDevicePassword()
 	}
 	return s.answerRightNTLM(f, r, cred, keys, "")
 }
@@ -423,15 +440,6 @@ func (s *Server) answerRightNTLM(
 	return Answer{}
 }
 
-// inDirectory refuses NTLM and Digest for an account whose password only its directory has: the client sends a hash, and a bind needs
-// the password. The refusal tells that the account exists, so it counts as a guess.
-func (s *Server) inDirectory(f *Flow, r *Request) Answer {
-	s.Guard.Wrong(r.User, f.source(r.User), r.Now)
-	return Answer{Status: 403, Reason: "The Directory's Password Does Not Work Here", Cause: "directory_password", Code: 4008, Wrong: true,
-		Text: "The password of the directory does not work with this client. " +
-			"Sign in with Kerberos, or make a device password in the web client"}
-}
-
 // source returns the origin of a password for the guard.
 func (f *Flow) source(u event.Principal) string {
 	return passwords.Source(f.Source, f.Loopback || f.Crowded, u)
@@ -446,9 +454,6 @@ func tooMany(pause time.Duration) Answer {
 
 // answerKerberos handles a ticket.
 func (s *Server) answerKerberos(f *Flow, r *Request, cred *sipae.Credentials) Answer {
-	if r.OnlyDevicePasswords { // the directory's password is enough for a ticket
-		return needsDevicePassword()
-	}
 	token, err := base64.StdEncoding.DecodeString(string(cred.GSSAPI))
 	if err != nil {
 		return malformed("it is not base64")
@@ -468,6 +473,12 @@ func (s *Server) answerKerberos(f *Flow, r *Request, cred *sipae.Credentials) An
 	}
 	if !mine {
 		return refused("ticket_of_other", "the Kerberos ticket is for "+strings.Join(u.Names, " or ")+", not for this address")
+	}
+	if r.OnlyDevicePasswords { // the directory's password is enough for a ticket
+		a := needsDevicePassword()
+		a.Text = "Kerberos is not enough for this account. " +
+			"Make a device password in the web client, under Device passwords, and sign in with NTLM"
+		return a
 	}
 	if r.Origin.PasswordChangedAfter(u.Authenticated) {
 		return refused("kerberos",

@@ -26,7 +26,7 @@ func (c *Client) SignIn() *Client {
 
 // Register registers, with Digest if the server requests it.
 func (c *Client) Register() *Message {
-	m := c.authorize(c.registration("7200"))
+	m := c.DoWithCredentials(c.registration("7200"))
 	c.want(m, 200)
 	return m
 }
@@ -75,8 +75,9 @@ func (c *Client) Provision() {
 		c.pool = c.o.Pool
 		return
 	}
-	m := c.authorize(Request{Method: "SUBSCRIBE", URI: "sip:" + c.o.User, Headers: []string{"Event: vnd-microsoft-provisioning-v2",
-		"Supported: ms-piggyback-first-notify", "Proxy-Require: ms-benotify", "Expires: 0",
+	m := c.DoWithCredentials(Request{Method: "SUBSCRIBE", URI: "sip:" + c.o.User, Headers: []string{
+		"Event: vnd-microsoft-provisioning-v2", "Supported: ms-piggyback-first-notify",
+		"Proxy-Require: ms-benotify", "Expires: 0",
 		"Accept: application/vnd-microsoft-roaming-provisioning-v2+xml"}})
 	if !c.want(m, 200) {
 		return
@@ -215,7 +216,7 @@ func (c *Client) Update() { c.want(c.InDialog("UPDATE", nil, nil), 200) }
 // SignOut ends the dialog and the registration, and closes the connection.
 func (c *Client) SignOut() {
 	c.Bye()
-	c.want(c.authorize(c.registration("0")), 200)
+	c.want(c.DoWithCredentials(c.registration("0")), 200)
 	c.Close()
 }
 

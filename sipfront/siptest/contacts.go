@@ -16,13 +16,13 @@ func (c *Client) ChangeContacts(operation string, fields ...string) *Message {
 	body := fmt.Appendf(nil, `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/" `+
 		`xmlns:m="http://schemas.microsoft.com/winrtc/2002/11/sip"><s:Body><m:%s>%s`+
 		`<m:deltaNum>1</m:deltaNum></m:%[1]s></s:Body></s:Envelope>`, operation, b.String())
-	return c.authorize(Request{Method: "SERVICE", URI: "sip:" + c.o.User, Body: body,
+	return c.DoWithCredentials(Request{Method: "SERVICE", URI: "sip:" + c.o.User, Body: body,
 		Headers: []string{"Content-Type: application/SOAP+xml"}})
 }
 
 // Subscribe subscribes as Microsoft's clients do, and returns the answer, which has the first document.
 func (c *Client) Subscribe(event string, body []byte, headers ...string) *Message {
-	m := c.authorize(Request{Method: "SUBSCRIBE", URI: "sip:" + c.o.User, Body: body, Headers: append([]string{
+	m := c.DoWithCredentials(Request{Method: "SUBSCRIBE", URI: "sip:" + c.o.User, Body: body, Headers: append([]string{
 		"Event: " + event, "Supported: ms-benotify", "Supported: ms-piggyback-first-notify"}, headers...)})
 	c.want(m, 200)
 	return m

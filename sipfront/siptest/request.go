@@ -2,6 +2,7 @@ package siptest
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -104,8 +105,9 @@ func (c *Client) start(method, target, head, callID string, seq uint32, headers 
 	c.write(b.Bytes(), true)
 }
 
-// authorize repeats a request with credentials, if its answer was a challenge.
-func (c *Client) authorize(r Request) *Message {
+// DoWithCredentials is Do, but repeats the request with credentials if its answer is a challenge.
+func (c *Client) DoWithCredentials(r Request) *Message {
+	r.URI = cmp.Or(r.URI, "sip:"+c.o.User)
 	m := c.Do(r)
 	if c.o.NTLM && m != nil && m.Status() == 401 {
 		return c.ntlm(r)

@@ -22,7 +22,8 @@ func (a *API) devicePasswordRoutes() []core.Route {
 		{Method: "POST", Path: path, Right: roles.AdminChange, Out: adminapi.DeviceRule{}, Params: whatIf,
 			Summary: "Let SIP devices sign in only with device passwords", Handle: a.setDeviceRule},
 		{Method: "DELETE", Path: path, Right: roles.AdminChange, Out: adminapi.DeviceRule{}, Params: whatIf,
-			Summary: "Let SIP devices also use the account's password or Kerberos", Handle: a.setDeviceRule},
+			Summary: "Let users without a second factor also use their password or Kerberos",
+			Handle:  a.setDeviceRule},
 	}
 }
 
@@ -55,9 +56,6 @@ func (a *API) setDeviceRule(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	before := a.deviceRule()
-	if required && before.ByFrontEnds > 0 {
-		core.AddWarnings(w, []string{adminapi.FrontEndsNeedNoDevicePassword})
-	}
 	if required && !before.Required && len(before.Without) > 0 {
 		core.AddWarnings(w, []string{"this signs out the SIP devices that use no device password, of " +
 			adminapi.Examples(before.Without, len(before.Without))})

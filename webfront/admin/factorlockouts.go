@@ -157,9 +157,6 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("some people cannot get back in by themselves (%d), such as %s",
 			len(rule.LockedOut), rule.LockedOut[0]))
 	}
-	if a.deviceRule().ByFrontEnds > 0 {
-		warnings = append(warnings, adminapi.FrontEndsNeedNoDevicePassword)
-	}
 	if len(warnings) > 0 {
 		warnings = append(warnings, "`parley second-factor status --everybody` has the full lists. To let everybody "+
 			"back in, run `parley second-factor optional` with a credential from the configuration file")

@@ -11189,7 +11189,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Let SIP devices also use the account's password or Kerberos
+      summary: Let users without a second factor also use their password or Kerberos
       tags:
         - DevicePasswords
       x-right: admin.change

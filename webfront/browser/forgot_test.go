@@ -13,7 +13,6 @@ import (
 
 	"parley/internal/base/jobs"
 	"parley/internal/front/usermail"
-	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -96,29 +95,16 @@ func TestForgotPassword(t *testing.T) {
 	h.tab(t).ask("POST", "/session/forgot", body{"address": "nobody"}, nil, 429)
 }
 
-func TestNoPasswordLinkForRolesAndSecondFactors(t *testing.T) {
-	h := newMailedHouse(t, func(c *Config) { c.Vault = vaultOf(t, "one") })
-	h.tab(t).signIn("alice").enrolApp()
-	h.Must(t, root, &chat.ChangeAdmin{Admin: accountOf("bob"), Roles: sure(roles.Of("auditor"))})
-	for _, name := range []string{"alice", "bob"} {
-		mail := h.forgot(t, name)
-		if passwordLink.MatchString(mail) || !strings.Contains(mail, "ask an administrator") {
-			t.Errorf("%s got the mail %q", name, mail)
-		}
-	}
-	if links := auditlog.Of[*event.PasswordLinkIssued](t, h.Log).Now(); len(links) != 0 {
-		t.Errorf("%d links were issued", len(links))
-	}
-}
-
-func TestForgotPasswordWhereEverybodyNeedsAFactor(t *testing.T) {
+func TestForgotPasswordWithRolesAndSecondFactors(t *testing.T) {
 	h := newMailedHouse(t, func(c *Config) { c.Vault = vaultOf(t, "one") })
 	phone := h.tab(t).signIn("alice").enrolApp()
 	h.tab(t).signIn("bob").enrolApp()
 	h.Must(t, root, &chat.ChangeAdmin{Admin: accountOf("bob"), Roles: sure(roles.Of("auditor"))})
-	h.Must(t, root, &chatcmd.SetFactorScope{Everybody: true})
 	if mail := h.forgot(t, "bob"); !strings.Contains(mail, "ask an administrator") {
 		t.Errorf("an auditor got the mail %q", mail)
+	}
+	if links := auditlog.Of[*event.PasswordLinkIssued](t, h.Log).Now(); len(links) != 0 {
+		t.Errorf("%d links were issued", len(links))
 	}
 	link := passwordLink.FindStringSubmatch(h.forgot(t, "alice"))
 	if link == nil {
@@ -129,7 +115,7 @@ func TestForgotPasswordWhereEverybodyNeedsAFactor(t *testing.T) {
 	alice.wantSignedIn(false)
 	alice.ask("POST", "/me/factors/begin", body{"type": "totp"}, nil, 401)
 	h.tab(t).refusedBy(chat.RuleSecondFactor, 403, "POST", "/session", Credentials{"alice", "a new password"})
-	if h.State().PasswordSuffices(accountOf("alice")) {
+	if !h.State().NeedsDevicePassword(accountOf("alice")) {
 		t.Error("the new password admits a SIP device")
 	}
 	alice.showCode(phone.recovery[0], 200)

@@ -42,13 +42,13 @@ type Config struct {
 	PublicURL string `koanf:"public_url" scope:"pool"`
 	// Kerberos keytab for browsers (HTTP/HOST). It is reloaded when it changes.
 	NegotiateKeytab string `koanf:"negotiate_keytab" scope:"presence"`
-	// Addresses or networks (10.0.0.0/28) of the proxies that may report a client's address.
+	// Addresses or networks (10.0.0.0/28) of the proxies that may report a client's address. Needs proxy_protocol and
+	// forwarded_header.
 	TrustedProxies []string `koanf:"trusted_proxies" scope:"presence"`
 	// Listeners on which trusted proxies must use the PROXY protocol: any of sip, sips, https and admin, or none. Other
-	// listeners refuse the protocol. Not set: it is optional everywhere, which is not safe.
+	// listeners refuse the protocol.
 	ProxyProtocol []string `koanf:"proxy_protocol" scope:"pool"`
-	// HTTP header in which trusted proxies name the client: X-Forwarded-For, Forwarded or none. Not set: both headers
-	// count, unless they differ.
+	// HTTP header in which trusted proxies name the client: X-Forwarded-For, Forwarded or none.
 	ForwardedHeader string `koanf:"forwarded_header" scope:"pool"`
 	// Your other pools, such as one for each country.
 	OtherPools []OtherPool `koanf:"other_pools" scope:"pool"`
@@ -235,8 +235,7 @@ type SIP struct {
 	KerberosKeytab string `koanf:"kerberos_keytab" scope:"presence"`
 	// Offers Digest with MD5 as well as SHA-256 (RFC 8760), for old clients.
 	DigestMD5 bool `koanf:"digest_md5" scope:"pool"`
-	// Requires Digest credentials in every request outside a dialog, even from a registered client. Without it, a relay
-	// that adds no Via header is unsafe. With it, programs that authenticate only their REGISTER stop working.
+	// Has no effect: with Digest, every request outside a dialog needs credentials.
 	ChallengeEveryRequest bool `koanf:"challenge_every_request" scope:"pool"`
 	// Addresses or networks of SIP proxies that are not in front_ends. Login throttling counts their wrong passwords by
 	// account, not by address.

@@ -34,7 +34,8 @@ func TestNetwork(t *testing.T) {
 	c := Config{PoolURI: "sip:parley@contoso.test", PublicURL: "https://Chat.contoso.test:443/",
 		TrustedProxies: []string{"10.0.0.5", "10.0.1.9/28", "::ffff:10.0.2.0/120", "2001:db8::1"},
 		ProxyProtocol:  []string{none}, ForwardedHeader: none,
-		OtherPools: []OtherPool{{"Germany", "sip:parley@de.contoso.test", "https://chat.de.contoso.test"}, {Name: "Peru", PublicURL: "https://192.0.2.1:15012"}}}
+		OtherPools: []OtherPool{{"Germany", "sip:parley@de.contoso.test", "https://chat.de.contoso.test"},
+			{Name: "Peru", PublicURL: "https://192.0.2.1:15012"}}}
 	refused := func() (keys []string) {
 		k := &checker{}
 		c.checkNetwork(k)

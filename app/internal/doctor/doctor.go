@@ -153,7 +153,6 @@ func Examine(f Facts) []Finding {
 	setAsideData(f, &out)
 	upgrade(f, &out)
 	secondFactor(f, &out)
-	devicePasswords(f, &out)
 	singleSignOn(f, &out)
 	duplicateAccounts(f, &out)
 	guests(f, &out)

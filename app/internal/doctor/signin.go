@@ -13,11 +13,10 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// SignInFacts are what is known about secrets, single sign-on and SIP devices. What is nil is not known.
+// SignInFacts are what is known about secrets, single sign-on and accounts. What is nil is not known.
 type SignInFacts struct {
 	Secrets      []adminapi.UnsafeSecrets
 	SingleSignOn *adminapi.SingleSignOn
-	DeviceRule   *adminapi.DeviceRule
 	Duplicates   []adminapi.DuplicateAccount
 	Guests       []adminapi.Guest // those who may chat
 }
@@ -27,9 +26,6 @@ func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f 
 	err = c.Do(ctx, apiclient.Get(nil, "keys", "secrets"), &f.Secrets)
 	if err == nil && slices.Contains(may, roles.UserRead) {
 		err = c.Do(ctx, apiclient.Get(nil, "single-sign-on"), &f.SingleSignOn)
-	}
-	if err == nil && slices.Contains(may, roles.UserRead) {
-		err = c.Do(ctx, apiclient.Get(nil, "device-passwords"), &f.DeviceRule)
 	}
 	if err == nil && slices.Contains(may, roles.UserRead) {
 		err = c.Do(ctx, apiclient.Get(nil, "duplicate-accounts"), &f.Duplicates)
@@ -105,19 +101,4 @@ func describeUnmatched(values []adminapi.UnmatchedValue) string {
 		described = append(described, fmt.Sprintf("%s (for %s)", plain.Quote(v.Value), accounts))
 	}
 	return strings.Join(described, ", ")
-}
-
-// devicePasswords points out the way round second factors, where the pool requires them.
-func devicePasswords(f Facts, out *findings) {
-	if lackSIP(f.Nodes) {
-		return
-	}
-	rule := f.SignIn.DeviceRule
-	everybody := f.FactorRule != nil && f.FactorRule.Everybody // that includes device passwords
-	if rule != nil && (rule.Required || everybody) && rule.ByFrontEnds > 0 {
-		out.hint("sign-in", "%s", adminapi.FrontEndsNeedNoDevicePassword)
-	}
-	if rule != nil && !rule.Required && !everybody && f.FactorRule != nil && f.FactorRule.Required {
-		out.hint("sign-in", "SIP clients sign in without a second factor: run `parley device-password require`")
-	}
 }

@@ -34,44 +34,17 @@ func TestSignInFindings(t *testing.T) {
 		{sso(adminapi.SingleSignOn{WithToken: ann}), "token for the admin API", false},
 		{sso(adminapi.SingleSignOn{WithBotToken: ann}), "token for a bot", false},
 		{SignInFacts{Secrets: []adminapi.UnsafeSecrets{revoked}}, "of ann are encrypted with a revoked", true},
-		{SignInFacts{DeviceRule: &adminapi.DeviceRule{}}, "device-password require", false},
-		{SignInFacts{DeviceRule: &adminapi.DeviceRule{Required: true}}, "", false},
-		{SignInFacts{DeviceRule: &adminapi.DeviceRule{Required: true, ByFrontEnds: 1}}, "sip.front_ends", false},
 	} {
 		var found findings
-		facts := Facts{SignIn: c.facts, FactorRule: &adminapi.FactorRule{Required: true}}
+		facts := Facts{SignIn: c.facts}
 		unsafeSecrets(facts, &found)
 		singleSignOn(facts, &found)
-		devicePasswords(facts, &found)
 		if c.says == "" && len(found) == 0 {
 			continue
 		}
 		says := c.says != "" && strings.Contains(fmt.Sprint(found), c.says)
 		if !says || len(found) != 1 || found[0].ToDo() != c.toDo {
 			t.Errorf("want %q, and a to-do: %v; got %v", c.says, c.toDo, found)
-		}
-	}
-}
-
-func TestNodesWithoutSIP(t *testing.T) {
-	web, idle := adminapi.NodeStatus{NoSIP: true}, adminapi.NodeStatus{Idle: true}
-	down := adminapi.NodeStatus{State: adminapi.StateDown}
-	for _, c := range []struct {
-		nodes []adminapi.NodeStatus
-		want  string
-	}{
-		{[]adminapi.NodeStatus{web, web}, ""},
-		{[]adminapi.NodeStatus{web, down}, ""},
-		{[]adminapi.NodeStatus{web, {}}, "device-password require"},
-		{[]adminapi.NodeStatus{web, idle}, "device-password require"},
-		{[]adminapi.NodeStatus{{Idle: true, NoSIP: true}, down}, ""},
-	} {
-		facts := Facts{Nodes: c.nodes,
-			FactorRule: &adminapi.FactorRule{Required: true}, SignIn: SignInFacts{DeviceRule: &adminapi.DeviceRule{}}}
-		var found findings
-		devicePasswords(facts, &found)
-		if c.want == "" && len(found) > 0 || !strings.Contains(fmt.Sprint(found), c.want) {
-			t.Errorf("%+v: %v, want %q", c.nodes, found, c.want)
 		}
 	}
 }

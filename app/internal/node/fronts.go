@@ -43,7 +43,7 @@ func (n *Node) openFront() error {
 		return fmt.Errorf("sip.proxies: %w", err)
 	}
 	c := sipfront.Config{
-		SIPProxies: sipProxies, ChallengeEveryRequest: n.cfg.SIP.ChallengeEveryRequest, Panics: n.panics,
+		SIPProxies: sipProxies, Panics: n.panics,
 		Node: n.id, Logger: n.logger, MD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Authentication: n.cfg.SIP.Authentication, Host: n.fqdn(), SessionExpires: n.cfg.SIP.SessionExpires, RegisterExpires: n.cfg.SIP.RegisterExpires, RoomPages: n.roomPages(),
 	}

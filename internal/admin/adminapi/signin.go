@@ -82,7 +82,3 @@ type DeviceRule struct {
 
 	ByFrontEnds int `json:"by_front_ends" doc:"devices that are signed in by the word of a trusted front end"`
 }
-
-// FrontEndsNeedNoDevicePassword is the warning for DeviceRule.ByFrontEnds.
-const FrontEndsNeedNoDevicePassword = "devices behind sip.front_ends need no device password: " +
-	"the front end alone checks who they are"

@@ -46,11 +46,11 @@ var translations = map[string]map[Language]string{
 		german: "Ihr Passwort für den Chat von %s",
 		arabic: "كلمة مرورك في دردشة %s",
 	},
-	"This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in " +
+	"This account gets no link by mail. It has a role, has no password yet, or signs in " +
 		"through another service. Please ask an administrator.": {
-		german: "Dieses Konto erhält keinen Link per E-Mail. Es hat eine Rolle, einen zweiten Faktor oder noch kein " +
+		german: "Dieses Konto erhält keinen Link per E-Mail. Es hat eine Rolle oder noch kein " +
 			"Passwort, oder die Anmeldung läuft über einen anderen Dienst. Bitte fragen Sie einen Administrator.",
-		arabic: "لا يتلقى هذا الحساب رابطًا بالبريد، لأن له دورًا أو عامل تحقق ثانيًا، أو ليست له كلمة مرور بعد، " +
+		arabic: "لا يتلقى هذا الحساب رابطًا بالبريد، لأن له دورًا، أو ليست له كلمة مرور بعد، " +
 			"أو يسجّل الدخول عبر خدمة أخرى. يرجى التواصل مع أحد المسؤولين.",
 	},
 	"Reported messages wait for your review in the console.": {

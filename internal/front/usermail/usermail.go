@@ -109,7 +109,7 @@ func (s *Sender) SendPasswordLink(ctx context.Context, to Recipient, account, li
 func (s *Sender) SendNoPasswordLink(ctx context.Context, to Recipient, account string) error {
 	return s.send(ctx, to, to.say("Your password for the chat of %s", s.Organisation),
 		to.say(somebodyAsked, account),
-		to.say("This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in "+
+		to.say("This account gets no link by mail. It has a role, has no password yet, or signs in "+
 			"through another service. Please ask an administrator."),
 		to.say(ifNotAsked))
 }

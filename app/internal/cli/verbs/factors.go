@@ -46,7 +46,8 @@ func devicePasswords() []Verb {
 			Long: "Users make a password for each device in the web client, after they have shown their second " +
 				"factor. Devices that have signed in with the account's password or with Kerberos are signed out.",
 			Method: http.MethodPost, Path: rule, Right: roles.AdminChange},
-		{Words: "device-password optional", Short: "Let SIP devices also use the account's password or Kerberos",
+		{Words: "device-password optional",
+			Short:  "Let users without a second factor also use their password or Kerberos",
 			Method: http.MethodDelete, Path: rule, Right: roles.AdminChange},
 		{Words: "device-password status", Short: "Show whether SIP devices need device passwords, and who has none",
 			Method: http.MethodGet, Path: rule, Right: roles.UserRead},

@@ -25,3 +25,13 @@ func (s *State) deviceRuleSet(e *event.Envelope, v *event.DeviceRuleSet, save Sa
 
 // DevicePasswordsRequired reports whether SIP devices can sign in only with device passwords.
 func (s *State) DevicePasswordsRequired() bool { return s.deviceRule.Len() > 0 }
+
+// NeedsDevicePassword reports whether neither an account's own password nor Kerberos admits a SIP device. A device
+// for which a front end vouches needs no credential. For an unknown account, the answer is that of the pool's policies.
+//
+// SIP cannot ask for a second factor. Nodes of release 0.7 ignore an enrolment, so it counts from Format08 on.
+func (s *State) NeedsDevicePassword(user event.Principal) bool {
+	hasEnrolled := s.Uses(event.Format08) && s.Enrolments.Get(user) != nil
+	return hasEnrolled || s.DevicePasswordsRequired() || !s.PasswordSuffices(user) ||
+		s.CheckWithoutProvider(user, event.DoorSIP) != nil
+}

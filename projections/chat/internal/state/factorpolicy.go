@@ -55,7 +55,7 @@ func (s *State) devicesNeedFactorOfProvider(user event.Principal) bool {
 	return s.Enrolments.Get(user) == nil && !s.IsDeclaredBot(user)
 }
 
-// PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.
+// PasswordSuffices reports whether the pool lets an account's password alone admit a program.
 func (s *State) PasswordSuffices(user event.Principal) bool {
 	return !s.EverybodyNeedsFactor() || s.IsDeclaredBot(user)
 }

@@ -52,6 +52,9 @@ func (c recordedConn) Read(buffer []byte) (int, error) {
 	return n, err
 }
 
+// Do sends a request outside dialogs, and answers a challenge.
+func (d *Device) Do(r siptest.Request) *siptest.Message { return d.DoWithCredentials(r) }
+
 // OpenChat opens the dialog in which a chat client gives its commands, and reports whether the node has accepted it.
 func (d *Device) OpenChat() bool {
 	d.ClearErr()

@@ -25,6 +25,8 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		return v.User, false
 	case *event.FactorsReset: // see State.AwaitsFactor
 		return v.User, false
+	case *event.FactorAdded: // see State.NeedsDevicePassword
+		return e.By, false
 	case *event.SettingRemoved:
 		if v.Category == state.SignInSetting {
 			return e.By, false
@@ -40,7 +42,7 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		}
 		return "", true
 	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced, *event.NodeLost, *event.NodeStarted,
-		*event.DeviceRuleSet, *event.FactorRuleSet, *event.NodeSettingsChanged:
+		*event.DeviceRuleSet, *event.FactorRuleSet, *event.NodeSettingsChanged, *event.FormatRaised:
 		return "", true
 	}
 	return "", false

@@ -58,12 +58,12 @@ const resetPause = event.Time(5 * time.Minute)
 // MayResetPassword reports whether a link by mail is enough to set the password of an account.
 //
 // It is not for somebody with a role, because one administrator could send the mail elsewhere without an approval. Nor
-// is it for somebody with a second factor, as long as SIP clients sign in with the password alone. The link never
-// stands for the factor: the sign-in that follows asks for it.
+// is it for somebody with a second factor, while an unfinished upgrade lets the password alone in over SIP. The link
+// never stands for the factor: the sign-in that follows asks for it.
 func MayResetPassword(s *state.State, u *state.User) bool {
 	_, singleSignOn := s.Binding(u.URI)
 	isLocal := !directory.NoSecret(&u.Secret) && u.Info.Origin.Directory == "" && !singleSignOn
-	skipsFactor := s.Enrolments.Get(u.URI) != nil && !s.EverybodyNeedsFactor()
+	skipsFactor := s.Enrolments.Get(u.URI) != nil && !s.NeedsDevicePassword(u.URI)
 	return isLocal && !u.Info.Bot && s.Reg.Admin(u.URI) == 0 && !skipsFactor
 }
 
