@@ -125,6 +125,18 @@ func TestSecondFactorNeedsDevicePassword(t *testing.T) {
 	}
 }
 
+// Until the upgrade is finished, nodes of release 0.7 would accept the password, so all nodes do.
+func TestSecondFactorBeforeFormat08(t *testing.T) {
+	s := formedIn(t, event.Format07).serve(node, challenged)
+	s.vault = newVault(t)
+	browser, _ := s.issueDevicePassword("alice", event.DoorPage, "first")
+	s.enrolAlice(browser, "second")
+	st := s.State()
+	if alice, _ := st.User(aliceURI); st.NeedsDevicePassword(aliceURI) || st.MayResetPassword(&alice) {
+		t.Error("the password is refused too early, or a link by mail would give a way past the factor")
+	}
+}
+
 // wantAlike checks that the answers to a sign-in do not tell some accounts apart.
 func (s *server) wantAlike(change func(*siptest.Options), users ...string) {
 	s.t.Helper()

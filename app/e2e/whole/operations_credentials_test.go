@@ -9,6 +9,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/sipfront/siptest"
 )
 
 // changeCredentials takes a new account through password links, second factors and tokens.
@@ -54,7 +55,9 @@ func (w *world) useSecondFactor(user string, browser *pooltest.Client) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.send(browser, `POST /me/factors {"token":%q,"code":%q}`, setup.Token, code)
+	if w.send(browser, `POST /me/factors {"token":%q,"code":%q}`, setup.Token, code).OK() {
+		w.tryPasswordOverSIP(user)
+	}
 	w.send(browser, "POST /me/factors/recovery-codes {}")
 
 	thief := w.watched(w.pool.Browser(nil), nil)
@@ -64,6 +67,19 @@ func (w *world) useSecondFactor(user string, browser *pooltest.Client) {
 	type factors struct{ Factors []struct{ ID string } }
 	if enrolled := pooltest.Decode[factors](w.t, browser.Do("GET /me/factors")).Factors; w.dice.oneIn(2) {
 		w.send(browser, "DELETE /me/factors/%s", enrolled[0].ID)
+	}
+}
+
+// tryPasswordOverSIP checks that the password of a user with a second factor admits no SIP device.
+func (w *world) tryPasswordOverSIP(user string) {
+	if w.isUpgrading() {
+		return
+	}
+	w.pool.Settle()
+	phone := w.pool.Device(w.pool.Running()[0], siptest.Options{User: user})
+	defer phone.Received.Close()
+	if phone.Registered {
+		w.t.Errorf("%s has a second factor, and signs in over SIP with the password alone", user)
 	}
 }
 
