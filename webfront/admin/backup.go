@@ -14,7 +14,8 @@ import (
 func (a *API) backupRoutes() []core.Route {
 	return []core.Route{{Method: "GET", Path: "/backup", Right: roles.BackupRun, Recorded: true, Lines: true,
 		Out: adminapi.BackupPiece{}, Handle: a.backup,
-		Summary: "The committed log for a backup, in pieces (/help/operate/backup)",
+		Summary: "The committed log for a backup, in pieces; encrypted if the pool has a backup key " +
+			"(/help/operate/backup)",
 		Params: []core.Param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
 			{Name: "files", Kind: "integer",
 				Doc: "also the contents of the files that users have shared after this event; default: none"},

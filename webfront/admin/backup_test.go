@@ -12,6 +12,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/webfront/admin/core"
 )
 
@@ -64,6 +65,9 @@ func TestBackup(t *testing.T) {
 		}
 	}
 	f.refused(400, chat.CodeInvalid, "GET", "/backup?files=-1", "")
+	if read, ok := f.last().Event.(*event.AdminRead); !ok || read.What != "backup.run" {
+		t.Errorf("the last event is %+v, not the record of a backup", f.last())
+	}
 	before := f.head()
 	f.refused(409, chat.CodeConflict, "GET", "/backup?after=elsewhere", "")
 	if f.head() != before {
@@ -71,5 +75,17 @@ func TestBackup(t *testing.T) {
 	}
 	if b := f.do("GET", "/backup?after=broken", "").Body.Bytes(); !bytes.Contains(b[bytes.LastIndexByte(bytes.TrimSpace(b), '\n')+1:], []byte(`{"problem":`)) {
 		t.Errorf("a copy that failed ends with %.200s", b[len(b)-200:])
+	}
+}
+
+// A backup shows who has reported a message, and has the hashes of passwords.
+func TestOnlyAdministratorsGetBackups(t *testing.T) {
+	f := newFixture(t, withBackups)
+	for _, role := range roles.All() {
+		token := f.issue("the-"+string(role), string(role))
+		w := f.do("GET", "/backup", "", as(token)...)
+		if (w.Code == 200) != (role == roles.Administrator) {
+			t.Errorf("the role %s gets status %d", role, w.Code)
+		}
 	}
 }

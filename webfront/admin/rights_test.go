@@ -195,10 +195,11 @@ func TestReadsAreRecorded(t *testing.T) {
 	want[adminapi.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
 	want[any](f, 200, "PUT", "/holds/H", `{}`)
 	path := map[string]string{"GET /log/events": "/log/events?kind=posted", "GET /rooms/{room}/messages": "/rooms/Lobby/messages?filter=one",
-		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user", "GET /backup": "/backup?after=x",
+		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user",
 		"GET /feeds/{feed}/proof": "/feeds/archive/proof?from=1", "GET /feeds/{feed}/texts": "/feeds/archive/texts?end=3&from=1&size=4&to=2", "GET /log/records": "/log/records?to=3", "GET /log/state": "/log/state?at=9",
 		"GET /feeds/{feed}/replay": "/feeds/j/replay?from=2", "GET /case": "/case?format=csv&room=Lobby",
 		"GET /review/items": "", "GET /review/context": "", "GET /review/items/{item}/file": "", // not for auditors
+		"GET /backup":   "", // the same; see TestBackup
 		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby",
 		"GET /messages/page": "/messages/page?filter=nothing", "GET /rooms/{room}/conversation": "/rooms/Lobby/conversation?result_size=0", "GET /rooms/{room}/past": "/rooms/Lobby/past",
 		"GET /rooms/{room}/readers": "/rooms/Lobby/readers?id=1", "GET /activity": "/activity?about=holds", "GET /rooms/{room}/insiders": "/rooms/Lobby/insiders",

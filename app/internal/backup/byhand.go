@@ -30,9 +30,6 @@ type lastRun func(ctx context.Context, place string) (adminapi.BackupRun, error)
 // CreateFromPool is Create for `backup create` with a running pool, whose log records the destination. It sets o.Copy.
 func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creating) (Created, error) {
 	place := s.store.place()
-	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
-		return copyPool(ctx, c, after, shared, &place, w)
-	}
 	o.MayPrune = func() error { return poolMayPrune(ctx, c) }
 	ask := func(query url.Values) (run adminapi.BackupRun, err error) {
 		err = c.Do(ctx, apiclient.Get(query, "backup", "last"), &run)
@@ -41,6 +38,16 @@ func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creatin
 	last, err := ask(nil)
 	if err != nil {
 		return Created{}, err
+	}
+	if err := o.checkPoolKey(last.Pool.Key); err != nil {
+		return Created{}, err
+	}
+	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
+		get := func(w io.Writer) error { return copyPool(ctx, c, after, shared, &place, w) }
+		if last.Pool.Key == "" {
+			return get(w)
+		}
+		return unlockCopy(o.Key, get, w)
 	}
 	o.Continues = func(end Mark) error {
 		_, err := ask(url.Values{"after": {end.String()}})

@@ -26,6 +26,7 @@ type Creating struct {
 	MayPrune func() error
 
 	Lock *Lock  // nil: not encrypted
+	Key  *Key   // opens the copy of a running pool that has a backup key; it may be nil
 	Keys []byte // the pool's signing keys, which open its passwords; they are stored only if there is a Lock
 	// Copy writes the entries after a mark, in the form of the function Copy, and then the contents of the files that were shared after
 	// the event shared, in the form of CopyShared.

@@ -40,6 +40,8 @@ const (
 	itemContent = 'c' // SHA-256 of the content of a shared file, which follows
 	itemPiece   = 'p' // the next bytes of the content
 	itemShared  = 'f' // Shared, after the contents, as JSON; not in files
+
+	itemLocked = 'l' // the sealed key, or nothing; all that follows is encrypted; not in files
 )
 
 // maxItem limits an item in bytes. An entry has at most event.MaxEntryBytes, and a little for its frame.
@@ -167,6 +169,14 @@ func readItem(r *bufio.Reader, buf []byte) (kind byte, content []byte, err error
 	return kind, buf[:n], unexpected(err)
 }
 
+// announce tells a writer how far a copy will go, if the writer records what it is sent.
+func announce(w io.Writer, last event.Offset) error {
+	if w, ok := w.(interface{ UpTo(event.Offset) error }); ok {
+		return w.UpTo(last)
+	}
+	return nil
+}
+
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -250,10 +260,8 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	done := l.Erased()
 	for {
 		head := l.Head()
-		if w, ok := w.(interface{ UpTo(event.Offset) error }); ok { // the admin API records what it sends
-			if err := w.UpTo(head.Offset); err != nil {
-				return 0, err
-			}
+		if err := announce(w, head.Offset); err != nil {
+			return 0, err
 		}
 		erased := false
 		for ; next <= head.Index; next++ {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -32,7 +33,7 @@ func (a *app) backupCmd() *cobra.Command {
 
 func (a *app) backupCreateCmd() *cobra.Command {
 	var data, recipients []string
-	var passphrase, keyFile string
+	var passphrase, identity, keyFile string
 	var fullEvery string
 	var o backup.Creating
 	cmd := &cobra.Command{
@@ -47,8 +48,10 @@ func (a *app) backupCreateCmd() *cobra.Command {
 	f.BoolVar(&o.Full, "full", false, "copy everything again; older files can then be removed")
 	f.StringVar(&fullEvery, "full-every", "", "as --full, if the last complete backup is as old as `DURATION`, such as \"7 days\"")
 	f.IntVar(&o.Keep, "keep", 0, "then remove all but the last `N` complete backups and the files that they and later ones need; default: remove nothing")
-	f.StringVar(&passphrase, "passphrase-file", "", "encrypt with the passphrase in the first line of `FILE`")
+	f.StringVar(&passphrase, "passphrase-file", "",
+		"encrypt with the passphrase in the first line of `FILE`; default: backup.secret in --dir")
 	f.StringArrayVar(&recipients, "recipient", nil, "encrypt for this public `KEY` (age1…), as printed by age-keygen; repeatable")
+	f.StringVar(&identity, "identity", "", "`FILE` with a private key, if the pool has backup.recipients")
 	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the pool's signing keys; default: pool.key in --dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := checkData(cmd, data); err != nil {
@@ -56,6 +59,12 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		}
 		if passphrase != "" && len(recipients) > 0 {
 			return shell.Usagef("backup create: --passphrase-file and --recipient cannot be used together")
+		}
+		if identity != "" && len(recipients) == 0 {
+			return shell.Usagef("backup create: --identity only opens what the pool sends; also give --recipient")
+		}
+		if passphrase == "" && len(recipients) == 0 && len(data) == 0 {
+			passphrase = a.poolFile(pooldir.PassphraseFile)
 		}
 		if fullEvery != "" {
 			var err error
@@ -71,6 +80,9 @@ func (a *app) backupCreateCmd() *cobra.Command {
 			return fmt.Errorf("backup create: %w", err)
 		}
 		if o.Lock, err = backup.NewLock(passphrase, recipients); err != nil {
+			return fmt.Errorf("backup create: %w", err)
+		}
+		if o.Key, err = backup.NewKey(passphrase, identity); err != nil {
 			return fmt.Errorf("backup create: %w", err)
 		}
 		if o.Lock != nil || keyFile != "" {
@@ -223,16 +235,20 @@ func (a *app) sayShared(x *backup.Part) {
 // signingKeys reads the keys that open the pool's passwords. It returns nil if no file is named and the pool's
 // directory has none.
 func (a *app) signingKeys(file string) ([]byte, error) {
+	file = cmp.Or(file, a.poolFile(pooldir.SignFile))
 	if file == "" {
-		if a.Dir == "" {
-			return nil, nil
-		}
-		file = filepath.Join(a.Dir, pooldir.SignFile)
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-			return nil, nil
-		}
+		return nil, nil
 	}
 	return frombackup.ReadSigningKeys(file)
+}
+
+// poolFile returns the path of a file in the pool's directory, or "" if there is no such file.
+func (a *app) poolFile(name string) string {
+	file := filepath.Join(a.Dir, name)
+	if _, err := os.Stat(file); a.Dir == "" || errors.Is(err, fs.ErrNotExist) {
+		return ""
+	}
+	return file
 }
 
 func (a *app) backupVerifyCmd() *cobra.Command {

@@ -26,7 +26,8 @@ func (c *Config) ineffectiveKeyWarnings(now time.Time) (out []string) {
 		prefix, needs string
 		isOn          bool
 	}{
-		{"backup.passphrase_file", "", true}, // `init --restore --set-aside` also opens backups with it
+		{"backup.passphrase_file", "", true}, // the keys also encrypt what `backup create` gets
+		{"backup.recipients", "", true},
 		{"backup.s3.", "backup.s3.endpoint", c.Backup.S3.Endpoint != ""},
 		{"backup.", "backup.dir or backup.s3.endpoint", c.Backup.Scheduled()},
 		{"files.accept_unscanned", "files.clamd", c.Files.Clamd != ""},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"parley/app/internal/backup"
 	"parley/app/internal/datadir/aside"
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/demo"
@@ -138,7 +139,8 @@ func (n *Node) adminOptions() core.Options {
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
 			MayRetire: func() error { return n.checkDeletion("nothing was retired") }, IsDemo: n.cfg.Demo,
 		},
-		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
+		Backups: backup.LockedSource{Source: n.backupSource(), Config: n.cfg.Backup},
+		Spool:   n.spool, Directories: n.directories,
 		Mail: n.mailSender(), Performer: n.board.Performer,
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 		SignInOf: browser.SignInOf, CheckVisitor: n.checkVisitor, CheckSignOn: n.checkSignOn,

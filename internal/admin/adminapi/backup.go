@@ -44,7 +44,15 @@ type BackupPool struct {
 	Restore  uint64 `json:"restore,omitempty" doc:"the timeline that the last restore began"`
 	IDFloor  uint64 `json:"id_floor,omitempty" doc:"new message ids are above it"`
 	Trial    bool   `json:"trial,omitempty" doc:"the pool is a trial copy"`
+
+	Key string `json:"key,omitempty" doc:"passphrase or recipients: what GET /backup encrypts for; empty: nothing"`
 }
+
+// The values of BackupPool.Key.
+const (
+	KeyPassphrase = "passphrase"
+	KeyRecipients = "recipients"
+)
 
 // ScheduledBackup is the state of the backups that the leader makes.
 type ScheduledBackup struct {

@@ -13,7 +13,7 @@ type Role string
 
 // The roles. An administrator may do everything. An auditor reads everything, including content, and changes nothing.
 // An operator runs the pool and sees no content. A user administrator manages users, groups, and who may use persistent
-// chat. A compliance officer reads what an auditor reads, except for backups, and manages legal holds, information
+// chat. A compliance officer reads what an auditor reads, and manages legal holds, information
 // barriers, content policies and supervisions. A reviewer reads and decides only the review items assigned to them.
 const (
 	Administrator     Role = "administrator"
@@ -83,7 +83,7 @@ const (
 	PoolResume  Action = "pool.resume"  // end the pause of automatic deletion, and open a closed pool
 	KeyRotate   Action = "key.rotate"   // the key that signs checkpoints, which auditors trust
 	PoolItself  Action = "pool.itself"  // commands that only nodes give
-	BackupRun   Action = "backup.run"   // create; a backup has all content
+	BackupRun   Action = "backup.run"   // create; a backup has all content, even who has reported a message
 	BackupApply Action = "backup.apply" // restore
 	DrillRun    Action = "drill.run"
 	TestRun     Action = "test.run"  // the synthetic transaction
@@ -147,7 +147,8 @@ const (
 
 // granted lists the roles that may do an action, besides Administrator and ComplianceOfficer.
 var granted = map[Action][]Role{
-	PoolRead: {Auditor, Operator}, PoolChange: {Operator}, KeyRotate: nil, PoolItself: nil, BackupRun: {Auditor}, BackupApply: nil,
+	PoolRead: {Auditor, Operator}, PoolChange: {Operator}, KeyRotate: nil, PoolItself: nil,
+	BackupRun: nil, BackupApply: nil,
 	DrillRun: {Operator}, TestRun: {Operator}, PoolResume: nil, SIPTrace: {Operator},
 
 	RoomRead: {Auditor, UserAdministrator}, RoomCreate: nil, RoomChange: nil, RoomRemove: nil,
@@ -173,10 +174,10 @@ var granted = map[Action][]Role{
 	SupervisionRead: {Auditor}, SupervisionChange: nil, Review: {Reviewer},
 }
 
-// ofOfficer reports whether a compliance officer may do an action. A backup contains the hashes of passwords.
+// ofOfficer reports whether a compliance officer may do an action.
 func ofOfficer(a Action) bool {
 	changes := a == HoldChange || a == WallChange || a == ApprovalDecide || a == SupervisionChange || a == Review
-	return changes || a == MessageHide || a == OwnToken || a != BackupRun && slices.Contains(granted[a], Auditor)
+	return changes || a == MessageHide || a == OwnToken || slices.Contains(granted[a], Auditor)
 }
 
 // Actions returns every action, by name.
@@ -201,7 +202,7 @@ func Erases(a Action) bool { return a == MessageRemove || a == RoomRemove || a =
 // reasons of their own.
 func Explained(a Action) bool {
 	return Erases(a) || slices.Contains([]Action{RoomChange, UserChange, DirectoryChange, AdminChange, ApprovalDecide,
-		ComplianceChange, FeedChange, WallChange, PoolResume, SupervisionChange}, a)
+		ConfigurationChange, ComplianceChange, FeedChange, WallChange, PoolResume, SupervisionChange}, a)
 }
 
 // For returns the roles that may do an action. Nobody may do an unknown action.

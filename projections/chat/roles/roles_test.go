@@ -17,7 +17,8 @@ func TestTable(t *testing.T) {
 	}
 	auditor, operator, users, admin := set("auditor"), set("operator"), set("user-administrator"), set("administrator")
 	for _, a := range Actions() {
-		reads := slices.ContainsFunc([]string{".read", ".verify", ".prove", ".export"}, func(s string) bool { return strings.HasSuffix(string(a), s) }) || a == BackupRun
+		endsWith := func(s string) bool { return strings.HasSuffix(string(a), s) }
+		reads := slices.ContainsFunc([]string{".read", ".verify", ".prove", ".export"}, endsWith)
 		if auditor.May(a) && !reads {
 			t.Errorf("an auditor may %s", a)
 		}

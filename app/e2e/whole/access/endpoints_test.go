@@ -109,7 +109,6 @@ func adminEndpoints() []endpoint {
 		get("/data/export", aFile, "?scope={category}&files=true"),
 		get("/case", aMessage, "?format=jsonl&room={room}&since={began}&until={then}"),
 		get("/case/zip", aMessage, "?room={room}&since={began}&until={then}"),
-		get("/backup", aFile, "?files={start}"),
 		get("/feeds/{feed}/replay", anArchivedMessage, ""),
 		get("/feeds/{feed}/replay/zip", anArchivedMessage, ""),
 		get("/feeds/{feed}/proof/zip", anArchivedMessage, ""),

@@ -90,6 +90,8 @@ var routesTestedElsewhere = []string{
 	// They depend on an assignment, and not on access to a room: TestReviewerReadsOnlyAssignedItems in webfront/admin,
 	// and TestEveryReadIsDisclosed.
 	"GET /api/v1/review/context", "GET /api/v1/review/items/{item}/file",
+	// Auditors may not: TestOnlyAdministratorsGetBackups in webfront/admin, and TestEveryReadIsDisclosed.
+	"GET /api/v1/backup",
 }
 
 // unlistedPaths are in no table of the product. Those with v1 are only for other nodes.

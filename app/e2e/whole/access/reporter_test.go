@@ -102,6 +102,7 @@ func (s *scenario) reviewReport() {
 	}
 	s.must(makeAuditor)
 	expect(file+"{file}", http.StatusForbidden, "may not")
+	expect("GET /backup", http.StatusForbidden, "may not")
 }
 
 // checkReportIsUnlinked checks that no event from an offset on names both a report and where its message is. It reads

@@ -470,11 +470,13 @@ func (s *scene) restore() {
 		s.parley("feed", "resume", "archive")
 		return nil
 	}
-	s.parley("backup", "create", backup)
+	secret := passphraseFile(filepath.Dir(old.Dir()))
+	s.parley("backup", "create", backup, "--passphrase-file", secret)
 	s.must(old.kill())
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
 		s.must(old.run(s.t.Context(), "backup", "restore", backup, "--dir", dir, "--nodes", strconv.Itoa(o.Nodes),
-			"--base-port", strconv.Itoa(o.BasePort), "--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
+			"--base-port", strconv.Itoa(o.BasePort), "--passphrase-file", secret,
+			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()

@@ -19,7 +19,8 @@ func (s *scene) restoreUnderLostHold() {
 	s.archive()
 	s.green()
 	old, backup, archive := s.box, filepath.Join(s.box.Dir(), "by-hand"), s.archives()
-	s.parley("backup", "create", backup)
+	secret := passphraseFile(filepath.Dir(old.Dir()))
+	s.parley("backup", "create", backup, "--passphrase-file", secret)
 	s.parley("hold", "set", "case 7", "--reason", "a letter")
 	s.must(s.pool.until(s.t.Context(), "the hold is archived", func() bool {
 		files, err := filepath.Glob(filepath.Join(archive, "archive-*.jsonl"))
@@ -28,7 +29,8 @@ func (s *scene) restoreUnderLostHold() {
 	s.must(old.kill())
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
 		s.must(old.run(s.t.Context(), "backup", "restore", backup, "--dir", dir, "--nodes", strconv.Itoa(o.Nodes),
-			"--base-port", strconv.Itoa(o.BasePort), "--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
+			"--base-port", strconv.Itoa(o.BasePort), "--passphrase-file", secret,
+			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()

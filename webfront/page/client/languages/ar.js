@@ -728,7 +728,7 @@ export const words = {
   "Choose a reason.": "اختر سببًا.",
   "Note (optional)": "ملاحظة (اختيارية)",
   "Uninvolved compliance officers see your name.": "يرى اسمك مسؤولو الامتثال من غير الأطراف.",
-  "Administrators and auditors could find it in a backup.": "قد يجده مسؤولو النظام والمدققون في نسخة احتياطية.",
+  "Administrators could find it in a backup.": "قد يجده مسؤولو النظام في نسخة احتياطية.",
   "The author is not told.": "لن يتم إخطار كاتب الرسالة.",
   "Reported messages wait for your review in the console.": "هناك رسائل مُبلَّغ عنها تنتظر مراجعتك في وحدة التحكم.",
   "Nobody can receive your report yet": "لا يمكن لأحد استلام بلاغك بعد",

@@ -728,7 +728,7 @@ export const words = {
   "Choose a reason.": "Wählen Sie einen Grund.",
   "Note (optional)": "Anmerkung (optional)",
   "Uninvolved compliance officers see your name.": "Unbeteiligte Compliance-Beauftragte sehen Ihren Namen.",
-  "Administrators and auditors could find it in a backup.": "Administratoren und Prüfer könnten ihn in einer Sicherung finden.",
+  "Administrators could find it in a backup.": "Administratoren könnten ihn in einer Sicherung finden.",
   "The author is not told.": "Wer die Nachricht geschrieben hat, wird nicht benachrichtigt.",
   "Reported messages wait for your review in the console.": "In der Konsole warten gemeldete Nachrichten auf Ihre Prüfung.",
   "Nobody can receive your report yet": "Noch kann niemand Ihre Meldung entgegennehmen",

@@ -27,7 +27,7 @@ export function askForReport(m, room) {
   const note = el("textarea", { id: "report-note", rows: 3, dir: "auto" });
   const privacy = [
     say("Uninvolved compliance officers see your name."),
-    say("Administrators and auditors could find it in a backup."),
+    say("Administrators could find it in a backup."),
     say("The author is not told."),
   ];
   const body = [
