@@ -1045,6 +1045,7 @@ func (m *ConfigurationInfo) Code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.StorySizeLimit)
 	wire.Uint(c, 7, &m.SearchLimit)
 	wire.Uint(c, 8, &m.FileQuota)
+	wire.Uint(c, 9, &m.DefaultKeepDays)
 }
 
 func (m *ConfigurationRemoved) code(c *wire.Coder) {

@@ -154,6 +154,8 @@ type ConfigurationInfo struct {
 	SearchLimit            uint64 `wire:"7"`                // results of one search
 	// bytes that all files of the pool may have together; 0: no limit
 	FileQuota uint64 `wire:"8" json:",omitempty" since:"v0.2"`
+	// minimum retention of new and imported categories; 0: none. Only the global configuration has one.
+	DefaultKeepDays uint64 `wire:"9" json:",omitempty" since:"v0.8"`
 }
 
 // ConfigurationSet creates or replaces the configuration of a scope.
@@ -167,7 +169,7 @@ type ConfigurationSet struct {
 func (*ConfigurationSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
-		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
 		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Set the limits for “{{.Scope}}”",
 	}
 }
@@ -182,7 +184,7 @@ type ConfigurationRemoved struct {
 func (*ConfigurationRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
-		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
 		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the limits for “{{.Scope}}”",
 	}
 }

@@ -74,7 +74,8 @@ func TestSinceOfFields(t *testing.T) {
 		"v0.2": {&FileUploaded{}, &RoomChanged{Info: RoomInfo{Topic: "tides"}}, &RoomCreated{Info: RoomInfo{FileQuota: 1}}, &CategoryChanged{Info: CategoryInfo{FileQuota: 1}},
 			&ConfigurationSet{Info: ConfigurationInfo{FileQuota: 1}}, &FeedCut{Smaller: true},
 			&Posted{Replaces: Replaced{MessageID: 1}}, &MessageImported{Replaces: Replaced{MessageID: 1}}},
-		"v0.8": {&MessageImported{Reactions: []Reaction{{Bots: []Principal{"sip:build@a.test"}}}}},
+		"v0.8": {&MessageImported{Reactions: []Reaction{{Bots: []Principal{"sip:build@a.test"}}}},
+			&ConfigurationSet{Info: ConfigurationInfo{DefaultKeepDays: 1}}},
 		"v0.5": {
 			&UserChanged{Info: UserInfo{Origin: Origin{PasswordChanged: 1}}},
 			&UserChanged{Info: UserInfo{Origin: Origin{HomeChanged: 1}}},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat/policy"
 	"parley/projections/chat/roles"
 )
 
@@ -22,6 +23,12 @@ func (o *office) covered() {
 	trading := []event.CategoryID{o.cat}
 	o.must(admin, &SetHold{Hold: "desk", Info: event.HoldInfo{Categories: trading}})
 	o.must(admin, &SetFeed{Feed: "vault", Info: event.FeedInfo{Adapter: "jsonl", Categories: trading}})
+}
+
+func defaultMinimum(days uint64) Command {
+	info := policy.DefaultConfiguration()
+	info.DefaultKeepDays = days
+	return &SetConfiguration{Scope: policy.Global, Info: info}
 }
 
 func (o *office) edit(id event.CategoryID, change func(*event.CategoryInfo)) Command {
@@ -236,6 +243,18 @@ var coverageChanges = []struct {
 	{"lower minimum retention", "a minimum retention of 29 days instead of 30 days", func(o *office) Command {
 		o.covered()
 		return o.edit(o.cat, func(i *event.CategoryInfo) { i.KeepDays-- })
+	}},
+	{"lower default minimum", "new and imported categories a minimum retention of 29 days", func(o *office) Command {
+		o.must(admin, defaultMinimum(30))
+		return defaultMinimum(29)
+	}},
+	{"reset of the default minimum", "no minimum retention instead of 30 days", func(o *office) Command {
+		o.must(admin, defaultMinimum(30))
+		return &RemoveConfiguration{Scope: policy.Global}
+	}},
+	{"category below the default minimum", `the new category "Brief" no minimum`, func(o *office) Command {
+		o.must(admin, defaultMinimum(30))
+		return &CreateCategory{Info: event.CategoryInfo{Name: "Brief"}}
 	}},
 	{"move out of a minimum retention", "no minimum retention instead of 30 days", func(o *office) Command {
 		o.covered()

@@ -40,7 +40,7 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	wg.Go(func() { feeds = append([]adminapi.FeedStatus{}, a.core.FeedList(r.Context())...) })
 	machines := a.machines(r.Context())
 	wg.Wait()
-	pool := core.Examined{Nodes: nodes, Machines: machines, Feeds: feeds}
+	pool := core.Examined{Nodes: nodes, Machines: machines, Feeds: feeds, Regulated: a.regulated(a.Pool.State())}
 	if core.CallerOf(r).May(roles.AdminRead) == nil {
 		pool.FactorRule = new(a.factorRule(false))
 	}

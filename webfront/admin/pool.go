@@ -123,7 +123,7 @@ func (a *API) poolInfo() adminapi.PoolInfo {
 	s := a.Pool.State()
 	return adminapi.PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(),
 		Formed: s.Formed(), Leader: leaderOf(a.Pool.Members()).ID, Node: a.Options.Node, Offset: s.Offset(),
-		FileQuota: objects.ShowSize(s.Limits().FileQuota), FileBytes: s.FileBytes()}
+		FileQuota: objects.ShowSize(s.Limits().FileQuota), FileBytes: s.FileBytes(), Regulated: a.regulated(s)}
 }
 
 func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.PoolChange) error {

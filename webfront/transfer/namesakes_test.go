@@ -8,6 +8,7 @@ import (
 	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/policy"
 	"parley/webfront/transfer/importer"
 )
 
@@ -127,6 +128,34 @@ func TestCategoryPassesItsSettingsOn(t *testing.T) {
 	if made.ID == c.ID || !slices.Equal(got.Denied, c.Info.Denied) ||
 		got.RetentionDays != 9000 || got.KeepDays != 30 || got.FileQuota != 1<<20 || !got.NoCorrections {
 		t.Errorf("the new category is %+v", made)
+	}
+}
+
+func TestImportedCategoriesGetTheDefaultMinimum(t *testing.T) {
+	for name, c := range map[string]struct {
+		minimum, maximum         *uint64
+		wantMinimum, wantMaximum uint64
+	}{
+		"not in the file":   {wantMinimum: 30},
+		"none in the file":  {minimum: new(uint64(0)), wantMinimum: 30},
+		"a longer one":      {minimum: new(uint64(40)), wantMinimum: 40},
+		"a shorter maximum": {maximum: new(uint64(7)), wantMinimum: 30, wantMaximum: 30},
+	} {
+		f := newFirm(t)
+		limits := policy.DefaultConfiguration()
+		limits.DefaultKeepDays = 30
+		f.do(&chat.SetConfiguration{Scope: policy.Global, Info: limits})
+		row := &exportformat.Category{ID: oldCategory, Name: "Old", KeepDays: c.minimum, Retention: c.maximum}
+		theirLimits := &exportformat.Configuration{Scope: policy.Global, DefaultChatHistory: 5,
+			MessageSizeLimit: 500, StorySizeLimit: 500, SearchLimit: 5}
+		for _, run := range []string{"first", "second"} {
+			f.overwrite("lync", theirLimits, row)
+			got, _ := f.State().Category(oldCategory)
+			if got.Info.KeepDays != c.wantMinimum || got.Info.RetentionDays != c.wantMaximum ||
+				f.State().Policies().DefaultKeepDays() != 30 {
+				t.Errorf("%s, %s import: %+v, %+v", name, run, got.Info, f.State().Limits())
+			}
+		}
 	}
 }
 

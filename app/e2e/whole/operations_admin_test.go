@@ -148,6 +148,9 @@ func setRetention(w *world) {
 	case "minimum":
 		w.mayBeDelayed = true
 		w.sendWithPreview(`PATCH /categories/%s {"keep_at_least_days":1}`, category)
+		if !w.isUpgrading() { // later categories, also imported ones, get the default
+			w.sendWithPreview(`PATCH /configurations/global {"default_keep_at_least_days":%d}`, w.step.number%2)
+		}
 	case "purge":
 		w.sendWithPreview("POST /categories/%s/purge {}", category)
 	}

@@ -157,6 +157,7 @@ func Examine(f Facts) []Finding {
 	duplicateAccounts(f, &out)
 	guests(f, &out)
 	unsafeSecrets(f, &out)
+	regulated(f, &out)
 	complianceControls(f, &out)
 	participants(f, &out)
 	for _, x := range walls.Findings(f.Walls) {

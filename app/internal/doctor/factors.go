@@ -23,6 +23,8 @@ func secondFactor(f Facts, out *findings) {
 		finding.OK, finding.Advice = !rule.Required, !rule.Required
 		finding.Text = "a required second factor locks these people out of the console: " +
 			strings.Join(rule.LockedOut, ". ")
+	case !rule.Required && f.Pool.Regulated != nil: // regulated demands it
+		return
 	case !rule.Required:
 		finding.Text = fmt.Sprintf("roles need no second factor, and %d of the %d accounts with a role have none: "+
 			"run `parley second-factor require`", len(rule.NotEnrolled), len(rule.Enrolled)+len(rule.NotEnrolled))

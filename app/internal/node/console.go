@@ -54,6 +54,7 @@ func examine(pool core.Examined) (out []adminapi.Finding) {
 	now := time.Now()
 	facts := doctor.Facts{Now: now, Nodes: pool.Nodes, Machines: pool.Machines, Feeds: pool.Feeds,
 		FactorRule: pool.FactorRule, SignIn: doctor.SignInFacts{Guests: pool.Guests}}
+	facts.Pool.Regulated = pool.Regulated
 	for _, m := range pool.Machines { // a silent node has made the others' answers wait
 		facts.Within = max(facts.Within, now.Sub(time.UnixMilli(m.AskedMS)))
 	}

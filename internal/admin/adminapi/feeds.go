@@ -164,6 +164,7 @@ type FeedStatus struct {
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`
 	Untried          bool         `json:"untried,omitempty" doc:"it has delivered nothing since it was last set or resumed, so its target may not work"`
+	OffDataDisk      bool         `json:"off_data_disk,omitempty" doc:"its owner delivers to another disk or machine"`
 
 	// Only for a feed that delivers to a locked bucket, or once did.
 	LegalHolds       string `json:"legal_holds,omitempty" doc:"in its bucket: setting, set, releasing, release_waits"`

@@ -249,6 +249,24 @@ type PoolInfo struct {
 
 	FileQuota string `json:"file_quota" doc:"maximum total size of all files, from the configuration that applies; empty: no limit"`
 	FileBytes uint64 `json:"file_bytes" doc:"size of the files of all rooms"`
+
+	Regulated *Regulated `json:"regulated,omitempty" doc:"only if the pool has a default minimum retention"`
+}
+
+// Regulated says how far a pool with a default minimum retention has the controls that belong to it.
+type Regulated struct {
+	KeepAtLeastDays   uint64 `json:"keep_at_least_days" doc:"the default minimum retention"`
+	ShorterCategories int    `json:"shorter_categories" doc:"how many categories have a lower minimum, or none"`
+	ApprovalsOn       bool   `json:"approvals_on" doc:"four-eyes approval is on"`
+	FactorRequired    bool   `json:"factor_required" doc:"roles need a second factor"`
+
+	Archives []CategoryArchives `json:"archives" doc:"one entry for all categories that have the same archive feeds"`
+}
+
+// CategoryArchives names the feeds that archive all rooms of some categories.
+type CategoryArchives struct {
+	Feeds      []string `json:"feeds"`
+	Categories int      `json:"categories" doc:"their number"`
 }
 
 // PoolChange is the body of PATCH /pool.

@@ -38,7 +38,7 @@ type Category struct {
 }
 
 // CategoryChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults: nobody
-// allowed, no invitations, no files, with history and corrections.
+// allowed, no invitations, no files, with history and corrections. The minimum retention is the pool's default.
 type CategoryChange struct {
 	Name           *string     `json:"name,omitempty" doc:"unique in the pool, at most 256 characters; required in a new category"`
 	Description    *string     `json:"description,omitempty" doc:"what the category is for, at most 256 characters"`
@@ -81,7 +81,7 @@ func Categories() *Resource[chat.Category, Category, CategoryChange, *CategoryCh
 			if c.Name == nil {
 				return nil, chat.Refuse(chat.CodeInvalid, "a new category needs a name")
 			}
-			info, err := c.apply(s, event.CategoryInfo{ChatHistory: true})
+			info, err := c.apply(s, event.CategoryInfo{ChatHistory: true, KeepDays: s.Policies().DefaultKeepDays()})
 			return &chat.CreateCategory{Info: info}, err
 		},
 		Made: func(_ *chat.State, _ *CategoryChange, out chat.Result) string { return string(out.Category) },

@@ -213,6 +213,8 @@ type Configuration struct {
 	FileQuota              string       `json:"file_quota" doc:"maximum total size of all files of the pool; empty: no limit"`
 	Effective              bool         `json:"effective" doc:"it applies to the pool: the most specific scope wins as a whole"`
 	Revision               event.Offset `json:"revision" doc:"0: not set, the values are defaults"`
+
+	DefaultKeepDays uint64 `json:"default_keep_at_least_days,omitempty" doc:"minimum retention of new categories"`
 }
 
 // ConfigurationChange is the body of POST and PATCH. Missing fields stay as they are, or get the default.
@@ -227,6 +229,8 @@ type ConfigurationChange struct {
 	SearchLimit            *uint64 `json:"search_limit,omitempty" doc:"1 to 10000, default 999"`
 	FileQuota              *string `json:"file_quota,omitempty" doc:"maximum total size of all files of the pool, such as 500 GB or 2TB; 0 (default): no limit"`
 	Seen
+
+	DefaultKeepDays *uint64 `json:"default_keep_at_least_days,omitempty" doc:"of new categories; only global; 0: none"`
 }
 
 func (c *ConfigurationChange) apply(i event.ConfigurationInfo) (event.ConfigurationInfo, error) {
@@ -237,6 +241,7 @@ func (c *ConfigurationChange) apply(i event.ConfigurationInfo) (event.Configurat
 	Set(&i.MessageSizeLimit, c.MessageSizeLimit)
 	Set(&i.StorySizeLimit, c.StorySizeLimit)
 	Set(&i.SearchLimit, c.SearchLimit)
+	Set(&i.DefaultKeepDays, c.DefaultKeepDays)
 	return i, setQuota(&i.FileQuota, c.FileQuota)
 }
 
@@ -263,7 +268,8 @@ func Configurations() *Resource[policy.Configuration, Configuration, Configurati
 			return Configuration{Identity: c.Scope, DefaultChatHistory: i.DefaultChatHistory, MaxFileSizeKB: i.MaxFileSizeKB,
 				ParticipantUpdateLimit: i.ParticipantUpdateLimit, RoomManagementURL: i.RoomManagementURL, MessageSizeLimit: i.MessageSizeLimit,
 				StorySizeLimit: i.StorySizeLimit, SearchLimit: i.SearchLimit, FileQuota: ShowSize(i.FileQuota), Revision: c.Revision,
-				Effective: c.Scope == holding(v.State, v.State.Policies().Configuration)}
+				Effective:       c.Scope == holding(v.State, v.State.Policies().Configuration),
+				DefaultKeepDays: i.DefaultKeepDays}
 		},
 		Make: func(_ *chat.State, c *ConfigurationChange) (chat.Command, error) {
 			scope, err := newScope(c.Identity)

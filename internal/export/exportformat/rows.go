@@ -96,6 +96,8 @@ type (
 		StorySizeLimit         uint64      `json:"story_size_limit"`
 		SearchLimit            uint64      `json:"search_limit"`
 		FileQuota              *uint64     `json:"file_quota,omitempty" doc:"bytes; 0: no limit"`
+
+		DefaultKeepDays uint64 `json:"default_keep_at_least_days,omitempty" doc:"missing or 0: it stays"`
 	}
 	// Compliance is the compliance configuration of a scope.
 	Compliance struct {

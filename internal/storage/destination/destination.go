@@ -45,6 +45,17 @@ func (p Place) String() string {
 	return "s3://" + p.Bucket.Name() + path.Join("/", p.Dir)
 }
 
+// SharesDiskWith reports whether the destination is on the same file system as a directory, such as that of the data.
+// It is false if either does not exist, and blocks if a share hangs.
+func (p Place) SharesDiskWith(dir string) bool {
+	if p.Bucket != nil {
+		return false
+	}
+	own, exists := statOf(p.Dir)
+	other, otherExists := statOf(dir)
+	return exists && otherExists && own.Dev == other.Dev
+}
+
 func (p Place) markObject() string { return strings.TrimPrefix(path.Join("/", p.Dir, MarkName), "/") }
 
 // Marked reports whether the destination has its mark.

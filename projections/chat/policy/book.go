@@ -174,6 +174,13 @@ func (b *Book) isGrantee(ref directory.Ref) bool {
 // Limits returns the configuration that applies to the pool.
 func (b *Book) Limits() event.ConfigurationInfo { return b.config }
 
+// DefaultKeepDays returns the minimum retention of new and imported categories. A pool that has one is regulated. It is
+// always that of the global configuration, so that no configuration for a site or the pool can end it.
+func (b *Book) DefaultKeepDays() uint64 {
+	global, _ := b.Configuration(Global)
+	return global.Info.DefaultKeepDays
+}
+
 // Policy returns the policy of exactly this scope.
 func (b *Book) Policy(s event.Scope) (Policy, bool) { return b.policies.Value(s) }
 

@@ -260,5 +260,6 @@ type Examined struct {
 	Machines   []adminapi.Machine
 	Feeds      []adminapi.FeedStatus
 	FactorRule *adminapi.FactorRule
+	Regulated  *adminapi.Regulated
 	Guests     []adminapi.Guest // those who may chat
 }

@@ -204,6 +204,12 @@ const sizes = {
   search_limit: { label: "Most results of a search" },
   default_chat_history: { label: "Messages that a SIP client gets when it joins", more: true },
   participant_update_limit: { label: "Largest room that shows who is in it", more: true },
+  default_keep_at_least_days: null,
+};
+
+const defaultMinimum = {
+  label: "Minimum retention of new categories, in days",
+  help: "Imported categories get it too. Only the global set has it, and it always applies. 0: none.",
 };
 
 /** @param {any} c */
@@ -224,8 +230,8 @@ export const limits = resource(
       { title: "All files", cell: (c) => c.file_quota || "No limit", number: true },
     ],
     fresh: { identity: { label: "Applies to", help: "site:NAME or pool:DOMAIN.", required: true }, ...sizes },
-    fields: { ...sizes, identity: null },
-    labels: { identity: null, effective: null },
+    fields: { ...sizes, identity: null, default_keep_at_least_days: defaultMinimum },
+    labels: { identity: null, effective: null, default_keep_at_least_days: defaultMinimum.label },
     summary: inForce,
     removal: (c) =>
       c.identity === "global" ? "The global limits go back to their defaults." : "The next wider set then applies.",

@@ -4,7 +4,7 @@ import { el } from "../client/base/dom.js";
 import { spoken } from "./days.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
-import { action, badge, banner, card, count, done, heading, number, paged } from "./parts.js";
+import { action, badge, banner, card, count, done, heading, link, number, paged } from "./parts.js";
 import { confirm, coverageNotes } from "./preview.js";
 import { needsSecond, reason } from "./removal.js";
 import { at, may, send, some } from "./request.js";
@@ -147,6 +147,7 @@ export const retention = {
     if (!may("category.change")) {
       main.append(banner("", "Only an administrator can change a retention, because that can erase messages."));
     }
-    main.append(retentionView());
+    const defaults = link("the global limits", ["limits", "global"]);
+    main.append(retentionView(), el("p", {}, "New categories get their minimum retention from ", defaults, "."));
   },
 };

@@ -155,6 +155,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 				MaxFileSizeKB: i.MaxFileSizeKB, ParticipantUpdateLimit: i.ParticipantUpdateLimit,
 				RoomManagementURL: i.RoomManagementURL, MessageSizeLimit: i.MessageSizeLimit,
 				StorySizeLimit: i.StorySizeLimit, SearchLimit: i.SearchLimit, FileQuota: &i.FileQuota,
+				DefaultKeepDays: i.DefaultKeepDays,
 			}
 		})
 	case exportformat.RowCompliance:

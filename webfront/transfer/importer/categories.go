@@ -4,9 +4,27 @@ import (
 	"slices"
 
 	"parley/internal/export/exportformat"
+	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat"
 )
+
+const (
+	whyDefaultMinimum = "it has this pool's default minimum retention, which is longer than the file's"
+	whyLongerMaximum  = "its maximum retention is RAISED to this pool's default minimum retention"
+)
+
+// raiseMinimum gives a category of the file a minimum retention of at least some days.
+func (p *pass) raiseMinimum(info *event.CategoryInfo, days uint64) {
+	if info.KeepDays < days {
+		info.KeepDays = days
+		p.notes.name(exportformat.RowCategory, whyDefaultMinimum, info.Name)
+	}
+	if info.RetentionDays != 0 && info.RetentionDays < days {
+		info.RetentionDays = days
+		p.notes.name(exportformat.RowCategory, whyLongerMaximum, info.Name)
+	}
+}
 
 func (p *pass) category(s *chat.State, v *exportformat.Category) (chat.Command, error) {
 	old, ok := s.Category(v.ID)
@@ -16,6 +34,11 @@ func (p *pass) category(s *chat.State, v *exportformat.Category) (chat.Command, 
 	old.Info = exportformat.WithoutGuestGroup(old.Info)
 	info := exportformat.CategoryInfo(v, old.Info, &p.ids)
 	info.Name = p.freeName(exportformat.RowCategory, v.Name, isOtherCategory(s, old.ID))
+	if ok { // a category that the pool has with less than the default is not raised
+		p.raiseMinimum(&info, min(p.defaultKeepDays, old.Info.KeepDays))
+	} else {
+		p.raiseMinimum(&info, p.defaultKeepDays)
+	}
 	switch {
 	case !ok:
 		p.keepDenied(&old.Info, &info)

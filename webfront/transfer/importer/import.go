@@ -107,7 +107,7 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 		}
 		last = &pass{name: "import", t: t, progress: progress, walled: check.walled, fileRooms: check.fileRooms}
 		last.removed, last.accounts.admittedGuests = check.removed, check.accounts.admittedGuests
-		last.versions = check.versions
+		last.versions, last.defaultKeepDays = check.versions, check.defaultKeepDays
 		if err := last.run(ctx, a); err != nil {
 			return last.res, Stopped("import", last.done(), check.res.Rows, "rows", err)
 		}
@@ -172,6 +172,9 @@ type pass struct {
 
 	renumber, noRights bool // see Header
 
+	// defaultKeepDays is the pool's from before the import: the file's own default does not change its categories.
+	defaultKeepDays uint64
+
 	// mu guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open.
 	mu      panics.Mutex
 	failed  error
@@ -212,6 +215,7 @@ type pass struct {
 func newCheck(t Target, progress func(pass string, rows int)) *pass {
 	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled(),
 		planner: newVersionPlanner(), dependents: newDependents()}
+	check.defaultKeepDays = check.state.Policies().DefaultKeepDays()
 	check.accounts.admittedGuests = map[event.Principal][]string{}
 	return check
 }

@@ -189,6 +189,7 @@ func (p *pass) configuration(s *chat.State, v *exportformat.Configuration) (chat
 	quota := old.Info.FileQuota
 	objects.Set(&quota, v.FileQuota)
 	return &chat.SetConfiguration{Scope: scope, Create: !exists, Revision: old.Revision, Info: event.ConfigurationInfo{FileQuota: quota,
+		DefaultKeepDays:    cmp.Or(v.DefaultKeepDays, old.Info.DefaultKeepDays),
 		DefaultChatHistory: v.DefaultChatHistory, MaxFileSizeKB: v.MaxFileSizeKB, ParticipantUpdateLimit: v.ParticipantUpdateLimit,
 		RoomManagementURL: v.RoomManagementURL, MessageSizeLimit: v.MessageSizeLimit, StorySizeLimit: v.StorySizeLimit, SearchLimit: v.SearchLimit}}, nil
 }

@@ -87,6 +87,9 @@ func avoidPrivilegedPorts(l *config.Listen) error {
 
 // fill creates the administrator, the category, a room for everybody and the archive feed.
 func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminapi.PasswordLink, err error) {
+	if err := p.regulate(ctx, client); err != nil {
+		return link, err
+	}
 	var admin objects.User
 	account := objects.UserChange{User: &p.admin}
 	if isMailAddress(p.admin) {

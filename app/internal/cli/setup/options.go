@@ -31,6 +31,7 @@ type options struct {
 	backupDir, archiveDir    string
 	basePort, httpsPort      int
 	noSIP, plainSIP          bool
+	regulation               regulation
 	source                   string // the backup of --restore
 	restore                  frombackup.RestoreOptions
 	notifications            notifications
@@ -67,6 +68,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, "+
 			"otherwise archive in --dir)")
 	o.notifications.addTo(cmd)
+	o.regulation.addTo(cmd)
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.BoolVar(&o.noSIP, "no-sip", false, "open no ports for SIP clients; people chat in the web client")
@@ -126,6 +128,7 @@ type plan struct {
 	certFile, keyFile       string
 	pool                    pooldir.Options
 	notifications           notifications
+	keepDays                uint64   // the minimum retention of --regulated; 0: none
 	trial                   bool     // a trial copy, which has no backupDir
 	account                 *account // of the service, set by checkMachine; nil: the caller runs the server
 }
@@ -137,6 +140,9 @@ func (o options) plan() (p *plan, err error) {
 	}
 	p = &plan{admin: o.admin, certFile: o.certFile, keyFile: cmp.Or(o.keyFile, o.certFile), source: o.source}
 	p.trial = o.restore.Trial
+	if p.keepDays, err = o.regulation.keepDays(); err != nil {
+		return nil, err
+	}
 	names, err := pooldir.ParseNames([]string{o.host})
 	if err != nil {
 		return nil, fmt.Errorf("--host: %w", err)
@@ -196,6 +202,8 @@ func (o options) check() error {
 			"--prepared, --trial and --closed need --restore")
 	case o.noSIP && o.plainSIP:
 		return errors.New("give either --no-sip or --plain-sip, not both")
+	case o.source != "" && o.regulation != (regulation{}):
+		return errors.New("leave out --regulated and --keep: --restore takes the retention from the backup")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():

@@ -10,6 +10,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/text/plain"
 )
 
 // Result is what the command prints with --json.
@@ -26,6 +27,8 @@ type Result struct {
 	PasswordLink string   `json:"password_link"`
 	LinkExpires  string   `json:"link_expires"`
 	ToDo         []string `json:"to_do"`
+
+	KeepAtLeastDays uint64 `json:"keep_at_least_days,omitempty"`
 }
 
 // report prints what was created, what remains to do, and how to begin.
@@ -33,7 +36,7 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	r := Result{Dir: p.dir, Config: p.file(pooldir.ConfigFile), CA: p.file(pooldir.CAFile),
 		Credentials: p.file(pooldir.TokenFile), BackupDir: p.backupDir, ArchiveDir: p.archiveDir,
 		URL: p.pool.Server.PublicURL, Start: p.startCommand(), Admin: link.User.Address(),
-		PasswordLink: link.Link, LinkExpires: link.Expires, ToDo: p.remainingSteps()}
+		PasswordLink: link.Link, LinkExpires: link.Expires, ToDo: p.remainingSteps(), KeepAtLeastDays: p.keepDays}
 	if sh.JSON {
 		return sh.Emit(r)
 	}
@@ -44,6 +47,10 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	sh.Say("Room           %s, with everybody in it", roomName)
 	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
 	sh.Say("Backups        %s, hourly and encrypted", r.BackupDir)
+	if p.keepDays > 0 {
+		sh.Say("Retention      at least %s, for direct messages and new categories too", plain.Count(p.keepDays, "day"))
+		sh.Say("Second factor  required for roles: the console asks %s to enrol one", r.Admin)
+	}
 	if p.pool.NoSIP {
 		sh.Say("SIP            off: people chat in the web client")
 	}
@@ -95,6 +102,9 @@ func (p *plan) remainingSteps() (steps []string) {
 		steps = append(steps, p.stepsToAllowWriting(dir)...)
 	}
 	steps = append(steps, p.notifications.remainingSteps()...)
+	if p.keepDays > 0 {
+		add("Appoint a second administrator, and turn on four-eyes approval: parley manual compliance/four-eyes")
+	}
 	add("Check the running server: parley doctor --dir %s", quote(p.dir))
 	return steps
 }

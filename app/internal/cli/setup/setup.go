@@ -25,6 +25,7 @@ import (
 
 const example = `  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice@example.com
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --acme
+  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --regulated --keep 7y
   parley init --dir chat --host localhost --domain example.com --admin alice
   parley init --dir /etc/parley --host chat.example.com --restore /mnt/old-backup --passphrase-file backup.secret
   parley init --restore /srv/parley/backup --set-aside --closed

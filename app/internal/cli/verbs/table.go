@@ -279,7 +279,7 @@ func categories() []Verb {
 					"Older messages are removed for good within minutes; count them first with " +
 					"'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
 			{Name: "keep-at-least", Field: "keep_at_least_days", Kind: Number, Days: true, Value: "DAYS",
-				Max: 36_525, Default: "0",
+				Max: 36_525, Default: "the pool's",
 				Help: "minimum retention: days before which nothing erases a message or file; 0: none. " +
 					"This cannot be taken back: a lower number applies only to later messages",
 				Question: "Let nobody erase a message of category %s for that many days? For the messages that it covers, this cannot be taken back."},
@@ -574,6 +574,9 @@ func policies() []Verb {
 			{Name: "story-size-limit", Kind: Number, Value: "N", Min: 128, Max: 64_000, Default: "64000", Help: "maximum size of a story, in bytes of text"},
 			{Name: "search-limit", Kind: Number, Value: "N", Min: 1, Max: 10_000, Default: "999", Help: "maximum number of results of a search"},
 			fileQuota("all files of the pool"),
+			{Name: "default-keep-at-least", Field: "default_keep_at_least_days", Kind: Number, Days: true,
+				Value: "DAYS", Max: 36_525, Default: "0",
+				Help: "minimum retention of new and imported categories; 0: none. Only for the global configuration"},
 		},
 		onGet: []Option{globs("configurations whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"HISTORY", "default_chat_history"}, {"FILE-KB", "max_file_size_kb"}, {"ROSTER", "participant_update_limit"},

@@ -185,6 +185,7 @@ func (e refusedReplay) Unwrap() []error {
 // Status returns this node's view of the compliance feeds.
 func (a *Archives) Status() []adminapi.FeedStatus {
 	var out []adminapi.FeedStatus
+	dirs := a.dirs()
 	for _, s := range a.Feeds.List() {
 		fs := adminapi.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
 			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason,
@@ -195,6 +196,7 @@ func (a *Archives) Status() []adminapi.FeedStatus {
 		fs.HeldFiles, fs.MissingHeldFiles = holds.Files, holds.Missing
 		fs.HoldsChecked = a.holdsChecked(s.Feed)
 		fd, ok := a.Pool.State().Feed(s.Feed)
+		fs.OffDataDisk = fd.IsArchive() && a.isOffDataDisk(s.Feed, dirs[s.Feed])
 		fs.ShortLock = locked.ShortLock(a.Pool.State(), &fd)
 		if ok && s.Oldest > a.Now() { // a clock was ahead
 			s.Oldest = a.Pool.State().FeedWaits(&fd)

@@ -27,6 +27,8 @@ type feedReport struct {
 	bucket      fileReport
 	damage      fileReport // that the audit log has recorded
 	progress    progress   // of the check of the directories
+
+	offDataDisk string // the directory that was last found on another file system than the node's data
 }
 
 // parts returns the reports that have something to say. Recorded damage mostly repeats the findings of the regular
@@ -102,6 +104,13 @@ func (a *Archives) wrongIn(feed string) (count int, text string) {
 		count = max(r.bucket.count, r.damage.count)
 	}
 	return count, text
+}
+
+// isOffDataDisk reports whether a feed is known to deliver to another disk or machine. dir is empty if it has none.
+func (a *Archives) isOffDataDisk(feed, dir string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return dir == "" || dir == a.reportOf(feed).offDataDisk
 }
 
 func (a *Archives) hasDamage(feed string) bool {

@@ -123,6 +123,11 @@ func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
 			w.unfit = w.checkNoStaleCopy(ctx, dir)
 		}
 	}
+	offDataDisk := ""
+	if dir != "" && w.unfit == nil && !(destination.Place{Dir: dir}).SharesDiskWith(w.Config.Data) {
+		offDataDisk = dir
+	}
+	w.report(w.feed, func(r *feedReport) { r.offDataDisk = offDataDisk })
 	w.guardedDir, w.nextGuard = dir, time.Now().Add(min(w.files.Rest(), watchAtLeast))
 	return nil
 }

@@ -142,8 +142,12 @@ func (p *Pool) Close(ctx context.Context) error {
 // remove removes an object, or files the request if four-eyes approval needs one.
 func (p *Pool) remove(ctx context.Context, kind, name string) error {
 	request := apiclient.Request{Method: http.MethodDelete, Path: []string{kind, name}}
-	if kind == "categories" && p.roomWaits { // until then nobody may use the room
-		p.toDo = append(p.toDo, "after the approval, run: parley category rm "+name)
+	if kind == "categories" && (p.roomWaits || p.roomIsKept) { // until then nobody may use the room
+		next := "after the approval, run: parley category rm " + name
+		if p.roomIsKept {
+			next = "once its minimum retention has ended, remove the category " + name + " and its rooms"
+		}
+		p.toDo = append(p.toDo, next)
 		request.Method = http.MethodPatch
 		request.Body = objects.CategoryChange{AllowedMembers: &objects.ListChange{Set: &[]string{}}}
 	}
@@ -157,8 +161,12 @@ func (p *Pool) remove(ctx context.Context, kind, name string) error {
 		p.roomWaits = p.roomWaits || kind == "rooms"
 		return nil
 	}
+	if problem, ok := errors.AsType[*adminapi.Problem](err); ok && problem.Rule == chat.RuleShortest {
+		p.roomIsKept = true
+		return nil
+	}
 	return err
 }
 
-// ToDo returns what Close has left to the administrators, because it needs four-eyes approval.
+// ToDo returns what Close has left to the administrators, because of four-eyes approval or a minimum retention.
 func (p *Pool) ToDo() []string { return p.toDo }

@@ -59,8 +59,9 @@ type Pool struct {
 	password string
 	rooms    int // how many were made
 
-	toDo      []string
-	roomWaits bool // its removal needs an approval
+	toDo       []string
+	roomWaits  bool // its removal needs an approval
+	roomIsKept bool // by the pool's default minimum retention
 
 	mu   sync.Mutex
 	made [][]string // API paths of what was made for drills, oldest first

@@ -81,6 +81,8 @@ func (x *scope) add(s *state.State, e *event.Draft) {
 		x.feeds = true
 	case *event.CategoryCreated, *event.CategoryChanged, *event.CategoryRemoved:
 		x.categories = true
+	case *event.ConfigurationSet, *event.ConfigurationRemoved:
+		x.categories = x.categories || s.Book.DefaultKeepDays() > 0
 	case *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.SupervisionSet, *event.SupervisionRemoved,
 		*event.FileReadingSet:
 		x.oversight = true
@@ -168,6 +170,7 @@ func (c *comparison) losses(scope *scope) []effect.Effect {
 	}
 	if scope.categories {
 		c.compareCategories()
+		c.compareWithDefaultMinimum()
 	}
 	if scope.oversight {
 		c.comparePolicies()
@@ -395,6 +398,22 @@ func (c *comparison) compareCategories() {
 		if looser := looserBlock(&old.Info, &now.Info); looser != "" {
 			c.add(effect.On(effect.LoosenPostBlock, effect.Category, old.ID).
 				Described("let people post in category %q %s", now.Info.Name, looser))
+		}
+	}
+}
+
+// compareWithDefaultMinimum finds a lower default minimum retention, and new categories that have less than the
+// default. The effects do not contain a new category's id, which differs between a request and its approval.
+func (c *comparison) compareWithDefaultMinimum() {
+	was, is := c.before.Book.DefaultKeepDays(), c.after.Book.DefaultKeepDays()
+	if is < was {
+		c.add(effect.OnPool(effect.LowerMinimum, is, was).
+			Described("give new and imported categories %s", lowerMinimum(is, was)))
+	}
+	for _, g := range c.after.byName {
+		if g.Info.KeepDays < was && c.before.CategoryTable.Get(g.ID) == nil {
+			c.add(effect.OnPool(effect.LowerMinimum, g.Info.Name, g.Info.KeepDays, was).
+				Described("give the new category %q %s", g.Info.Name, lowerMinimum(g.Info.KeepDays, was)))
 		}
 	}
 }

@@ -3,6 +3,7 @@ package pool
 import (
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
@@ -174,10 +175,26 @@ func (d Decider) SetConfiguration(c *SetConfiguration) (rules.Decision, error) {
 	if err := policy.CheckConfiguration(&c.Info); err != nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot set the configuration for scope %s: %v", c.Scope, err)
 	}
+	if err := checkDefaultMinimum(c); err != nil {
+		return rules.Decision{}, err
+	}
 	if old.Revision != 0 && old.Info == c.Info {
 		return rules.Decision{}, nil
 	}
 	return d.One("", &event.ConfigurationSet{Scope: c.Scope, Info: c.Info}, rules.Result{})
+}
+
+func checkDefaultMinimum(c *SetConfiguration) error {
+	const field = "default_keep_at_least_days"
+	switch days := c.Info.DefaultKeepDays; {
+	case days > 0 && c.Scope != policy.Global:
+		return refusal.Refuse(refusal.CodeInvalid, "cannot set a default minimum retention for scope %s: "+
+			"set it in the global configuration, from which it always applies", c.Scope).InField(field)
+	case days > holds.MaxDays:
+		return refusal.Refuse(refusal.CodeInvalid, "cannot set a default minimum retention of %d days: "+
+			"use 1 to %d, or 0 for none", days, holds.MaxDays).InField(field)
+	}
+	return nil
 }
 
 func (d Decider) RemoveConfiguration(c *RemoveConfiguration) (rules.Decision, error) {
