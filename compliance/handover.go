@@ -202,7 +202,7 @@ func (h *handover) others(state *chat.State, fd *chat.Feed) (others []takeover.C
 // leastReach is what a successor must show. A feed that has delivered nothing has no archive that could be split.
 func leastReach(fd *chat.Feed, offer takeover.Offer) takeover.Reach {
 	if fd.At == 0 && offer == takeover.Failing {
-		return takeover.Vouched
+		return takeover.Chosen
 	}
 	return takeover.Same
 }
@@ -232,7 +232,7 @@ func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	best, found := h.chooseSuccessor(others, leastReach(fd, offer))
 	waited := time.Since(h.since) >= awaitBetter
 	if !found && waited && offer != takeover.Drained {
-		h.setStranded(h.whyItStays(fd, offer, others))
+		h.setStranded(h.whyItStays(offer, others))
 	} else {
 		h.setStranded("")
 	}
@@ -305,7 +305,7 @@ func (h *handover) release(ctx context.Context, offer takeover.Offer, state *cha
 }
 
 // whyItStays says why no other node gets the feed of a failing owner, and what to do.
-func (h *handover) whyItStays(fd *chat.Feed, offer takeover.Offer, others []takeover.Candidate) string {
+func (h *handover) whyItStays(offer takeover.Offer, others []takeover.Candidate) string {
 	var parts, reasons []string
 	if offer == takeover.Hung {
 		parts = append(parts, "the delivery hangs: the destination does not answer; check its server")
@@ -318,11 +318,8 @@ func (h *handover) whyItStays(fd *chat.Feed, offer takeover.Offer, others []take
 		switch {
 		case other.Reach == takeover.Unreachable:
 			reasons = append(reasons, other.ID+unreachable)
-		case other.Reach == takeover.Different && fd.At == 0 && h.node.Server(fd.Name) == 0:
-			reasons = append(reasons, other.ID+" cannot tell whether it has the share (if it has, run "+
-				"`parley destination mark` there)")
 		case other.Reach == takeover.Different:
-			reasons = append(reasons, other.ID+" has another destination or a copy under that name")
+			reasons = append(reasons, other.ID+" has another destination or an old copy under that name")
 		default:
 			reasons = append(reasons, other.ID+" has not shown that it reaches the same destination")
 		}
@@ -356,14 +353,14 @@ func (h *handover) adopt(ctx context.Context, state *chat.State, fd *chat.Feed) 
 	if !time.Now().Before(h.nextProbe) {
 		before := h.reach
 		h.probeAsCandidate(ctx, orphanProbeLimit)
-		if h.reach >= takeover.Vouched && before < takeover.Vouched {
+		if h.reach >= takeover.Chosen && before < takeover.Chosen {
 			h.since = time.Now()
 		}
 	}
 	h.tell(takeover.Notice{Reach: h.reach})
 	self := takeover.Candidate{ID: h.self, Reach: h.reach, Drained: h.node.IsDrained(h.self)}
 	others := h.others(state, fd)
-	best, found := takeover.Best(append(others, self), takeover.Vouched)
+	best, found := takeover.Best(append(others, self), takeover.Chosen)
 	firstChoice := self.Reach >= takeover.Unprovable && !self.Drained
 	switch waited := time.Since(h.since); {
 	case firstChoice && h.pool.IsLeader(), // it knows first that the owner is lost
@@ -378,7 +375,7 @@ func (h *handover) adopt(ctx context.Context, state *chat.State, fd *chat.Feed) 
 	}
 }
 
-// findFirstOwner gives a new feed to the node with the best sign of having the share, and otherwise to the leader.
+// findFirstOwner gives a new feed to a node that has the mark of its directory, and otherwise to the leader.
 func (h *handover) findFirstOwner(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	if !time.Now().Before(h.nextProbe) {
 		h.probeAsCandidate(ctx, successorProbeLimit)
@@ -390,7 +387,7 @@ func (h *handover) findFirstOwner(ctx context.Context, state *chat.State, fd *ch
 	}
 	h.tell(takeover.Notice{Reach: h.reach})
 	others := h.others(state, fd)
-	best, found := takeover.Best(append(others, self), takeover.Vouched)
+	best, found := takeover.Best(append(others, self), takeover.Chosen)
 	waited := time.Since(h.since)
 	isSilent := func(c takeover.Candidate) bool { return c.Reach == takeover.Unknown }
 	if waited < awaitBetter && slices.ContainsFunc(others, isSilent) {

@@ -234,7 +234,7 @@ func TestStatusOfAServerThatNoNodeReaches(t *testing.T) {
 }
 
 func TestFirstOwner(t *testing.T) {
-	const blank, mounted, marked = takeover.Different, takeover.Vouched, takeover.Same
+	const blank, mounted, marked = takeover.Different, takeover.Chosen, takeover.Same
 	for name, test := range map[string]struct {
 		reach [3]takeover.Reach
 		want  event.NodeID
@@ -266,10 +266,10 @@ func TestFeedWithoutADeliveryMovesToAShareThatIsMountedLater(t *testing.T) {
 		})
 		at := c.postAndWait(time.Minute)
 		c.wantOwner("n1", 1)
-		if why := c.n1.status().LastError; !strings.Contains(why, "n2 cannot tell whether it has the share") {
+		if why := c.n1.status().LastError; !strings.Contains(why, "n2 has another destination") {
 			t.Errorf("the owner says %q", why)
 		}
-		c.n2.reach.Store(int32(takeover.Vouched))
+		c.n2.reach.Store(int32(takeover.Chosen))
 		time.Sleep(40 * time.Second)
 		c.wantOwner("n2", 2)
 		c.wantDelivered(at)
@@ -277,7 +277,7 @@ func TestFeedWithoutADeliveryMovesToAShareThatIsMountedLater(t *testing.T) {
 }
 
 func TestFeedLeavesAFailingOwner(t *testing.T) {
-	for _, reach := range []takeover.Reach{takeover.Different, takeover.Vouched, takeover.Unprovable} {
+	for _, reach := range []takeover.Reach{takeover.Different, takeover.Chosen, takeover.Unprovable} {
 		inCluster(t, "only for the same destination", func(t *testing.T, c *cluster) {
 			c.n2.reach.Store(int32(reach))
 			c.n3.unmount()
@@ -476,7 +476,7 @@ func TestDrainedOwner(t *testing.T) {
 }
 
 func TestLostOwner(t *testing.T) {
-	for _, leader := range []takeover.Reach{takeover.Different, takeover.Vouched} {
+	for _, leader := range []takeover.Reach{takeover.Different, takeover.Chosen} {
 		inCluster(t, "is followed by the best node, not by the leader", func(_ *testing.T, c *cluster) {
 			c.n2.reach.Store(int32(leader))
 			c.n1.stop()
@@ -501,7 +501,7 @@ func TestLostOwner(t *testing.T) {
 		if status.State != compliance.StateFailing || !strings.Contains(status.LastError, advice) {
 			t.Errorf("the leader says %+v", status)
 		}
-		c.n2.reach.Store(int32(takeover.Vouched))
+		c.n2.reach.Store(int32(takeover.Chosen))
 		time.Sleep(40 * time.Second)
 		if c.wantOwner("n2", 2); c.n2.status().LastError != "" || c.n3.status().LastError != "" {
 			t.Errorf("the nodes say %+v and %+v", c.n2.status(), c.n3.status())

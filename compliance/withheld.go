@@ -133,7 +133,7 @@ const guidLength = 36
 // together, because each text decides where the next part begins. A file with another name may have any event.
 func inRefusedMail(receipt *event.FeedReceipt) func(*event.Envelope) bool {
 	cut := Cut{Feed: receipt.Feed, First: receipt.First, Last: receipt.Last}
-	cut.Timeline = timelineOfFile(receipt.Feed, receipt.Name)
+	cut.Timeline = TimelineOfFile(receipt.Feed, receipt.Name)
 	prefix := strings.TrimSuffix(cut.PartName("", ""), ".")
 	rooms := map[event.RoomID]bool{}
 	for _, file := range receipt.Refused {
@@ -151,8 +151,8 @@ func inRefusedMail(receipt *event.FeedReceipt) func(*event.Envelope) bool {
 	}
 }
 
-// timelineOfFile returns the timeline in a name that Cut.FileName or Cut.PartName has made.
-func timelineOfFile(feed, name string) uint64 {
+// TimelineOfFile returns the timeline in a name that Cut.FileName or Cut.PartName has made.
+func TimelineOfFile(feed, name string) uint64 {
 	stem := len(Cut{Feed: feed}.FileName("")) - len(".")
 	return event.TimelineOfTag(name[min(stem, len(name)):])
 }

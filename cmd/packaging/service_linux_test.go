@@ -78,11 +78,11 @@ func service(t *testing.T, root string) {
 			t.Errorf("stop: %v", err)
 		}
 	}()
-	// With --backup, doctor is content only after the service has written its first backup.
+	// Once the service has written its first backup, doctor only objects that it is on the disk of the data.
 	for begin := time.Now(); ; time.Sleep(200 * time.Millisecond) {
 		said, err := installed(nil, "/usr/bin/parley doctor --dir /etc/parley "+
 			"--backup /srv/parley/backup").CombinedOutput()
-		if err == nil {
+		if strings.Count(string(said), "TO DO") == 1 && strings.Contains(string(said), "same disk as the data") {
 			break
 		}
 		if time.Since(begin) > time.Minute {

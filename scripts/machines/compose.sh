@@ -58,6 +58,7 @@ on docker "echo 'a long passphrase' >/root/backup.secret
     install -o 65532 -m 600 /root/backup.secret \$node/
     echo 'backup: {dir: /mnt/backup, passphrase_file: backup.secret}' >>\$node/parley.yaml
   done"
+parley destination mark /mnt/backup >/dev/null
 parley pool restart >/dev/null
 parley backup now
 

@@ -20,6 +20,14 @@ post() {
       https://chat.example.com/bots/v1/messages"
 }
 
+# doctor_is_content MACHINE allows that the share is a directory on the disk of the machines.
+doctor_is_content() {
+  local findings
+  findings=$(on "$1" 'parley doctor') || true
+  echo "$findings"
+  grep -q '^ok  *backup' <<<"$findings" && ! grep -v 'same disk as the data' <<<"$findings" | grep '^TO DO'
+}
+
 # post_and_find_in_archive MACHINE TEXT
 post_and_find_in_archive() {
   eventually post "$1" "$2"
@@ -59,7 +67,7 @@ on first "$init --domain example.com --admin alice --backup-dir /mnt/share/backu
   parley feed set archive --every 0s" >/dev/null
 post_and_find_in_archive first after-the-installation
 upload_and_read_pdf first
-eventually on first 'parley doctor'
+eventually doctor_is_content first
 
 say "what the unit keeps from the service"
 new_feed='parley feed set second --adapter jsonl --every 0s --option'
@@ -99,4 +107,4 @@ refuses 'returned error' post second while-closed
 on second 'parley feed resume archive && parley pool resume' >/dev/null
 post_and_find_in_archive second after-the-restore
 on second 'parley backup now'
-eventually on second 'parley doctor'
+eventually doctor_is_content second

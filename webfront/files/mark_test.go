@@ -28,7 +28,7 @@ func TestBucketNeedsItsMark(t *testing.T) {
 		t.Fatalf("%v, %v", err, right.Names())
 	}
 	p.cut("n1", true)
-	for name, s := range map[string]*Service{"has seen the mark": n1, "lacks a file": n2} {
+	for name, s := range map[string]*Service{"has seen the mark": n1, "has not seen it": n2} {
 		s.cfg.Bucket = wrong.Open(t)
 		if _, err := send(t, s, "c.txt", "refused"); !errors.Is(err, chat.ErrUnavailable) {
 			t.Errorf("an upload on a node that %s: %v", name, err)

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -165,6 +166,15 @@ func TestS3(t *testing.T) {
 		n.kill(i)
 		n.start(i)
 	}
+	markCommand := regexp.MustCompile("`parley destination mark (s3://[^`]+)`")
+	till(t, "the bucket is marked, as doctor advises", func() bool {
+		advice, _ := exec.Command(p.parley, "doctor", "--dir", p.dir).CombinedOutput() // it fails while it has advice
+		found := markCommand.FindSubmatch(advice)
+		if found == nil {
+			return false
+		}
+		return exec.Command(p.parley, "destination", "mark", string(found[1]), "--config", n.config(0)).Run() == nil
+	})
 	till(t, "the old file is in the bucket", func() bool { return b.object("old: from the time before the bucket") != "" })
 	large := "big: " + strings.Repeat("0123456789abcdef", 1<<20)
 	files := map[string]string{before: "old: from the time before the bucket", upload("new: in the bucket"): "new: in the bucket", upload(large): large}

@@ -38,18 +38,28 @@ func OpenAt(ctx context.Context, name string) (*Set, error) {
 	return p.Open(ctx)
 }
 
-func placeAt(name string) (*Place, error) {
+// placeAt takes the server and the keys of a bucket from the environment, or else from the first of the buckets that
+// has its name.
+func placeAt(name string, buckets ...config.S3) (*Place, error) {
 	address, ok := strings.CutPrefix(name, scheme)
 	if !ok {
 		return &Place{Dir: name}, nil
 	}
-	c := config.S3{Endpoint: cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")), CAFile: os.Getenv("AWS_CA_BUNDLE"),
+	bucketName, dir, _ := strings.Cut(address, "/")
+	endpoint := cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
+	for _, c := range buckets {
+		if endpoint == "" && c.Endpoint != "" && c.Bucket == bucketName {
+			opened, err := c.Open()
+			return &Place{Dir: dir, Bucket: opened}, err
+		}
+	}
+	c := config.S3{Endpoint: endpoint, CAFile: os.Getenv("AWS_CA_BUNDLE"),
 		Region: cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), config.Default().Backup.S3.Region)}
 	if c.Endpoint == "" || os.Getenv("AWS_ACCESS_KEY_ID") == "" || os.Getenv("AWS_SECRET_ACCESS_KEY") == "" {
 		return nil, fmt.Errorf("%s needs the variables AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", name)
 	}
-	var p Place
-	c.Bucket, p.Dir, _ = strings.Cut(address, "/")
+	p := Place{Dir: dir}
+	c.Bucket = bucketName
 	err := c.Check()
 	if err == nil {
 		p.Bucket, err = c.Open()

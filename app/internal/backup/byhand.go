@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
 	"parley/internal/storage/destination"
 	"parley/log"
@@ -101,31 +102,27 @@ func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.Backup
 	}
 	var notes []string
 	place := s.store.place()
-	lacks := func(ctx context.Context, _ bool) (string, error) {
+	isNew := func(ctx context.Context) (bool, error) {
 		run, err := last(ctx, place.String())
-		if err != nil || run.At != 0 && place.Rotated(run.Anchor, time.Unix(run.At, 0)) {
-			return "", err
+		if err != nil {
+			return false, err
 		}
 		if run.At != 0 {
-			return usedBy(run), nil
+			return place.Rotated(run.Anchor, time.Unix(run.At, 0)), nil
 		}
 		if run, err = last(ctx, ""); run.At != 0 && run.To == "" && s.empty() {
 			notes = append(notes, fmt.Sprintf("%s had no backup, so this is a new one. "+
 				"If the earlier backups of the pool should be there, is it mounted?", place))
 		}
-		return "", err
+		return true, err
 	}
-	// A script may write to a temporary directory, and copy the backup elsewhere. Nor may an outdated fstab stop it.
-	use := destination.Use{Place: place, Perm: dirMode, Lacks: lacks, MayBeTemporary: true, MayBeUnmounted: true}
+	// A script may write to a temporary directory, and copy the backup elsewhere.
+	use := destination.Use{Place: place, Perm: dirMode, MayMark: isNew, MayBeTemporary: true}
 	if err := new(destination.Guard).Prepare(ctx, use); err != nil {
 		return Created{}, err
 	}
 	if temporary := place.CheckLasting(); temporary != nil {
 		notes = append(notes, temporary.Error()+", or copy the backup elsewhere")
-	}
-	if missing := place.MissingMount(); missing != "" {
-		notes = append(notes, "this backup may be on the wrong disk: "+missing+
-			". Mount it and make another backup, or remove the entry")
 	}
 	positions, err := place.Positions(ctx)
 	if err == nil && pool.ID != "" {
@@ -171,9 +168,9 @@ type Marking struct {
 }
 
 // MarkAt marks a directory or s3://BUCKET/DIR as a destination. It creates a missing directory, but not its parent:
-// that is more likely a typing mistake, or a share that is not mounted.
-func MarkAt(ctx context.Context, name string) (m Marking, err error) {
-	p, err := placeAt(name)
+// that is more likely a typing mistake, or a share that is not mounted. buckets are as in placeAt.
+func MarkAt(ctx context.Context, name string, buckets ...config.S3) (m Marking, err error) {
+	p, err := placeAt(name, buckets...)
 	if err != nil {
 		return m, err
 	}
@@ -182,7 +179,7 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 		return m, err
 	}
 	if m.Already {
-		err := m.Place.Vouch(ctx, rand.Text())
+		err := m.Place.MarkAsNew(ctx, rand.Text())
 		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) { // as on WORM storage
 			m.Unchanged = true
 			return m, nil
@@ -197,11 +194,7 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 		_, err := os.Stat(m.Place.Dir)
 		m.Created = errors.Is(err, fs.ErrNotExist)
 	}
-	if err := m.Place.Mark(ctx, dirMode); err != nil {
-		return m, err
-	}
-	_ = m.Place.Vouch(ctx, rand.Text()) // a mark that cannot be changed stays new, which says the same
-	return m, nil
+	return m, m.Place.Mark(ctx, dirMode)
 }
 
 // TakeOver makes a destination that has its mark forget which pool has written there.

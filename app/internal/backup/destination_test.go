@@ -102,28 +102,19 @@ func TestNoFileStaysInAnEmptyMountPoint(t *testing.T) {
 	}
 }
 
-// A node that has never used the destination goes by the log.
-func TestScheduleGoesByTheLog(t *testing.T) {
-	s := newSharing(t)
-	history, empty := &History{Log: s.pool.Log}, t.TempDir()
-	expect := func(what, dir string, private, missing bool) {
-		t.Helper()
-		schedule := Schedule{Place: Place{Dir: dir}, History: history, Private: private}
-		schedule.Who.By = "node:n2"
-		if err := new(destination.Guard).Check(t.Context(), schedule.use()); destination.IsMissing(err) != missing {
-			t.Errorf("%s: %v", what, err)
+func TestScheduleMarksOnlyADirectoryWithItsOwnBackup(t *testing.T) {
+	s, other := newSharing(t), newSharing(t)
+	s.backup(Creating{})
+	other.record("node:n1", "/backup")
+	other.backup(Creating{})
+	for dir, wantsMark := range map[string]bool{s.dir: true, other.dir: false, t.TempDir(): false} {
+		schedule := Schedule{Place: Place{Dir: dir}, History: &History{Log: s.pool.Log}}
+		refusal := new(destination.Guard).Prepare(t.Context(), schedule.use())
+		marked, err := schedule.Destination().Marked(t.Context())
+		if err != nil || marked != wantsMark || destination.IsMissing(refusal) == wantsMark {
+			t.Errorf("marked: %t, %v; want %t; refusal: %v", marked, err, wantsMark, refusal)
 		}
 	}
-	s.record("admin:ann", "/backup")
-	expect("no scheduled backup yet", empty, false, false)
-	s.record("node:n1", "/backup")
-	s.backup(Creating{})
-	expect("an empty mount point after backups of 0.3", empty, false, true)
-	expect("the node's own directory", empty, true, false)
-	expect("the backups of 0.3", s.dir, false, false)
-	s.record("node:n1", requestFor(empty))
-	expect("an empty mount point", empty, false, true)
-	expect("a changed setting", t.TempDir(), false, false)
 }
 
 // spoiling is a store that changes each file after it was stored.

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -28,12 +27,10 @@ type History struct {
 
 	lastScheduled atomic.Pointer[scheduledRun] // since the pool was formed or restored
 
-	mu        panics.Mutex
-	read      event.Offset                  // the log up to here
-	last      adminapi.BackupRun            // since the pool was formed or restored
-	byPlace   map[string]adminapi.BackupRun // also of the pool from whose backup this one was made
-	scheduled map[event.Principal]bool      // nodes that made backups before a node recorded its destination
-	recorded  bool                          // a node has recorded its destination
+	mu      panics.Mutex
+	read    event.Offset                  // the log up to here
+	last    adminapi.BackupRun            // since the pool was formed or restored
+	byPlace map[string]adminapi.BackupRun // also of the pool from whose backup this one was made
 
 	timeline, restore, idFloor uint64 // as in destination.Position
 	paused                     bool   // automatic deletion is paused
@@ -125,31 +122,9 @@ func (h *History) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// expects returns what shows that the destination of the schedule has had backups, as a clause; "" if nothing does.
-// Versions before 0.4 did not record the destination, so their backups count for the present one. If only is not
-// empty, no other node can have used the destination.
-func (h *History) expects(ctx context.Context, place string, only event.Principal) (string, error) {
-	h.mu.LockLong()
-	defer h.mu.Unlock()
-	if err := h.follow(ctx); err != nil {
-		return "", err
-	}
-	if run := h.byPlace[place]; run.At != 0 && (only == "" || run.By == only) {
-		return usedBy(run), nil
-	}
-	if !h.recorded && (h.scheduled[only] || only == "" && len(h.scheduled) > 0) {
-		return "the log records scheduled backups, and none of them is there", nil
-	}
-	return "", nil
-}
-
-func usedBy(run adminapi.BackupRun) string {
-	return fmt.Sprintf("%s began a backup there at %s", run.By, time.Unix(run.At, 0).UTC().Format(time.RFC3339))
-}
-
 func (h *History) follow(ctx context.Context) error {
 	if h.byPlace == nil {
-		h.byPlace, h.scheduled = map[string]adminapi.BackupRun{}, map[event.Principal]bool{}
+		h.byPlace = map[string]adminapi.BackupRun{}
 	}
 	head := h.Log.Head().Offset
 	if head <= h.read {
@@ -186,17 +161,14 @@ func (h *History) add(e *event.Envelope) {
 		h.byPlace[h.last.To] = h.last
 	}
 	if strings.HasPrefix(string(e.By), string(event.NodePrincipal(""))) {
-		h.scheduled[e.By] = true
 		h.lastScheduled.Store(&scheduledRun{by: e.By, offset: e.Offset})
-		h.recorded = h.recorded || h.last.To != ""
 	}
 }
 
 func (h *History) addRecovery(recovered *event.PoolRecovered) {
 	if recovered.NewPool() {
-		h.last, h.recorded = adminapi.BackupRun{}, false
+		h.last = adminapi.BackupRun{}
 		h.trial = BeginsTrial(recovered)
-		clear(h.scheduled)
 		h.lastScheduled.Store(nil)
 	}
 	h.timeline, h.idFloor = max(h.timeline, recovered.Timeline), max(h.idFloor, recovered.IDFloor)

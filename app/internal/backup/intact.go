@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"parley/internal/base/jobs"
@@ -103,7 +102,7 @@ func (s *Schedule) planListing() {
 
 // noteLook notes the result of a look at the files. set is nil if they could not be listed.
 func (s *Schedule) noteLook(set *Set, problem error) {
-	onDataDisk := problem == nil && s.Place.sharesDiskWith(s.Data)
+	onDataDisk := problem == nil && s.Destination().SharesDiskWith(s.Data)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if problem == nil {
@@ -133,17 +132,4 @@ func (s *Set) lacks(upTo time.Time, before *Set) error {
 		return errors.New("files with what users have shared are gone")
 	}
 	return nil
-}
-
-// sharesDiskWith reports whether the backup is on the same file system as a directory. It blocks if a share hangs.
-func (p *Place) sharesDiskWith(dir string) bool {
-	if p.Bucket != nil {
-		return false
-	}
-	backup, err := os.Stat(p.Dir)
-	if err != nil {
-		return false
-	}
-	other, err := os.Stat(dir)
-	return err == nil && owner(backup).Dev == owner(other).Dev
 }

@@ -2,11 +2,11 @@ package backup
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"parley/internal/base/jobs"
 	"parley/internal/storage/destination"
-	"parley/log/event"
 )
 
 // The destination is looked at this often between two backups. Requests to a bucket are billed, so only the leader
@@ -19,28 +19,22 @@ const (
 
 // use returns the destination of the schedule.
 func (s *Schedule) use() destination.Use {
-	return destination.Use{Place: s.Place.destination(), Purpose: "backup", Perm: dirMode, Lacks: s.lacks}
+	return destination.Use{Place: s.Place.destination(), Purpose: "backup", Perm: dirMode, MayMark: s.hasOwnBackup}
 }
 
 // Destination returns where the backups go.
 func (s *Schedule) Destination() destination.Place { return s.Place.destination() }
 
-// lacks implements destination.Use.Lacks.
-func (s *Schedule) lacks(ctx context.Context, _ bool) (string, error) {
-	var only event.Principal
-	if s.Private {
-		only = s.Who.By
-	}
-	why, err := s.History.expects(ctx, s.Place.destination().String(), only)
-	if err != nil || why == "" {
-		return "", err
-	}
+// hasOwnBackup reports whether the destination has a backup file of this pool.
+func (s *Schedule) hasOwnBackup(ctx context.Context) (bool, error) {
 	place := Place{Dir: s.Place.Dir, Bucket: s.Place.Bucket} // s.Place belongs to the goroutine of the attempts
 	set, err := place.Open(ctx)
-	if err != nil || !set.empty() {
-		return "", err
+	if err != nil {
+		return false, err
 	}
-	return why, nil
+	return slices.ContainsFunc(set.all, func(p Part) bool {
+		return p.To.Event > 0 && Continues(s.History.Log, p.To) == nil
+	}), nil
 }
 
 // watchDestination notices an unusable destination before the next backup is due, and before this node becomes the

@@ -28,6 +28,7 @@ import (
 	"parley/app/internal/heap"
 	"parley/app/internal/node"
 	"parley/app/internal/pooldir"
+	"parley/internal/storage/destination"
 	"parley/projections/chat"
 	"parley/webfront/ops"
 )
@@ -169,6 +170,9 @@ func (c *child) start() error {
 	cfg.Limits.ExemptLoopback = false // clients on this machine meet the same limits as those on others
 	if c.cfg.Feed {
 		cfg.Feeds = []config.Feed{{Name: "archive", Adapter: "lyncxml", Dir: filepath.Join(c.cfg.Dir, "compliance"), Every: 5 * time.Second}}
+		if err := (destination.Place{Dir: cfg.Feeds[0].Dir}).Mark(context.Background(), 0o750); err != nil {
+			return err
+		}
 	}
 	if c.cfg.StandIns {
 		cfg.Peers = company.OnlyFirstVotes(cfg.Peers)

@@ -7,6 +7,8 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/config"
+	"parley/app/internal/pooldir"
 	"parley/internal/storage/destination"
 )
 
@@ -18,7 +20,7 @@ func (a *app) destinationCmd() *cobra.Command {
 func (a *app) destinationMarkCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "mark PLACE",
-		Short:   "Say that a directory or bucket without its mark is the right one, so that parley writes there again",
+		Short:   "Say that a directory or bucket is the right one, so that parley writes there",
 		Example: "  parley destination mark /mnt/backup/chat",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -29,7 +31,11 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 		if args[0] == "" {
 			return shell.Usagef("destination mark: PLACE is empty")
 		}
-		m, err := backup.MarkAt(cmd.Context(), args[0])
+		var buckets []config.S3
+		for _, c := range a.localConfigs() {
+			buckets = append(buckets, c.Backup.S3, c.Files.S3)
+		}
+		m, err := backup.MarkAt(cmd.Context(), args[0], buckets...)
 		if err == nil && takeOver && m.Already {
 			err = m.TakeOver(cmd.Context())
 		}
@@ -44,7 +50,7 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 			a.Say("%s has its mark already, and you cannot change that file. If a feed waits for this directory, run "+
 				"the command as the user who writes there. On WORM storage, give the feed a new directory", m.Place)
 		case m.Already && m.Place.Bucket == nil:
-			a.Say("%s has its mark already. It now also lets a feed move here if the feed's owner is down", m.Place)
+			a.Say("%s has its mark already. It now counts as new, even if it lacks deliveries", m.Place)
 		case m.Already:
 			a.Say("%s has its mark already", m.Place)
 		case m.Created:
@@ -52,10 +58,29 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 		default:
 			a.Say("%s is marked", m.Place)
 		}
-		if !m.Already && m.Place.Bucket == nil {
+		if !m.Unchanged && m.Place.Bucket == nil {
 			a.Say("If this is a feed's directory, the feed may now deliver here. %s", destination.SplitsArchive)
 		}
 		return nil
 	}
 	return cmd
+}
+
+// localConfigs returns the configurations of --config and of the nodes in --dir, as far as they can be read.
+func (a *app) localConfigs() (configs []config.Config) {
+	var nodes []pooldir.Node
+	if a.ConfigFile != "" {
+		nodes = append(nodes, pooldir.Node{Config: a.ConfigFile})
+	}
+	if a.Dir != "" {
+		if p, err := pooldir.OpenForClient(a.Dir); err == nil {
+			nodes = append(nodes, p.Nodes...)
+		}
+	}
+	for _, n := range nodes {
+		if c, err := n.Load(a.Environ); err == nil {
+			configs = append(configs, c)
+		}
+	}
+	return configs
 }

@@ -3,10 +3,13 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -22,7 +25,22 @@ type Backup struct {
 	Unmatched error // why Foreign is not known
 	Broken    error // why it cannot be restored, as far as the headers of its files tell
 
-	OtherTimelines int // that have backups in Dir
+	OtherTimelines int  // that have backups in Dir
+	OnDataDisk     bool // Dir is on the file system of a node's data
+}
+
+// LocateBackup sets Backup.OnDataDisk. configs are those of the nodes that may run on this machine.
+func (f *Facts) LocateBackup(configs []config.Config) {
+	var onDataDisk []string
+	for _, c := range configs {
+		onDataDisk = append(onDataDisk, c.Data)
+	}
+	for _, m := range f.known() {
+		if m.Backup != nil && m.Backup.OnDataDisk {
+			onDataDisk = append(onDataDisk, m.Backup.To)
+		}
+	}
+	f.Backup.OnDataDisk = slices.ContainsFunc(onDataDisk, destination.Place{Dir: f.Backup.Dir}.SharesDiskWith)
 }
 
 func backups(f Facts, out *findings) {
@@ -62,6 +80,31 @@ func backups(f Facts, out *findings) {
 		}
 		adviseOnTimelines(b.Dir, b.OtherTimelines, out)
 	}
+	if dir := onlyOnDataDisk(f); dir != "" {
+		out.bad("backup", "", "the only known backup, %s, is on the same disk as the data, so one failure can take "+
+			"both: set backup.dir to a share and mark it ('parley manual operate/backup#destinations'). If you copy "+
+			"the backup to another machine, check that copy with `parley doctor --backup DIR`", dir)
+	}
+}
+
+// onlyOnDataDisk returns the directory of a backup if all known ones are on the disk of a node's data, or else "".
+func onlyOnDataDisk(f Facts) (dir string) {
+	if b := f.Backup; b != nil && !b.OnDataDisk {
+		return ""
+	}
+	if b := f.Backup; b != nil && !b.Last.IsZero() {
+		dir = b.Dir
+	}
+	for _, m := range f.known() {
+		switch b := m.Backup; {
+		case b == nil || b.Checked == 0 || b.Failing: // other findings tell
+		case !b.OnDataDisk:
+			return ""
+		default:
+			dir = b.To
+		}
+	}
+	return dir
 }
 
 // inFuture ends a sentence about a backup whose time is still to come.
@@ -80,22 +123,15 @@ func scheduled(leader event.NodeID, now int64, b *adminapi.ScheduledBackup, out 
 	}
 	out.ok("backup", "the newest backup in %s is %v old; %s found its files there %v ago",
 		b.To, since(b.Last), leader, since(b.Checked))
-	if b.OnDataDisk {
-		adviseOnBackup(out, "%s is on the same disk as the data of %s, so one failure can take both: "+
-			"copy it to another machine, or set backup.dir to a share", b.To, leader)
-	}
 	adviseOnTimelines(b.To, b.OtherTimelines, out)
 }
 
 func adviseOnTimelines(place string, others int, out *findings) {
 	if others > 0 {
-		adviseOnBackup(out, "%s also has backups of other timelines, which parley never removes. %s",
+		text := fmt.Sprintf("%s also has backups of other timelines, which parley never removes. %s",
 			place, backup.RemovalAdvice)
+		*out = append(*out, Finding{Check: "backup", OK: true, Advice: true, Text: text})
 	}
-}
-
-func adviseOnBackup(out *findings, format string, args ...any) {
-	*out = append(*out, Finding{Check: "backup", OK: true, Advice: true, Text: fmt.Sprintf(format, args...)})
 }
 
 // unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.

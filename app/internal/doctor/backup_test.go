@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
@@ -81,13 +83,40 @@ func TestAgeOfBackup(t *testing.T) {
 }
 
 func TestScheduledBackupIsOKOnlyAfterALook(t *testing.T) {
-	var unseen, beside findings
+	var unseen findings
 	scheduled("n1", 100, &adminapi.ScheduledBackup{Last: 90}, &unseen)
 	if len(unseen) != 1 || !unseen[0].Skipped {
 		t.Errorf("before the leader has looked: %+v", unseen)
 	}
-	scheduled("n1", 100, &adminapi.ScheduledBackup{Last: 90, Checked: 99, OnDataDisk: true}, &beside)
-	if len(beside) != 2 || !beside[0].OK || !beside[1].Advice || beside[1].ToDo() {
-		t.Errorf("on the disk of the data: %+v", beside)
+}
+
+func TestOnlyBackupOnTheDataDiskIsToDo(t *testing.T) {
+	data := t.TempDir()
+	beside := &adminapi.ScheduledBackup{To: t.TempDir(), Checked: 99, OnDataDisk: true}
+	onShare := &adminapi.ScheduledBackup{To: "/mnt/backup", Checked: 99}
+	for name, c := range map[string]struct {
+		scheduled *adminapi.ScheduledBackup
+		given     string // with --backup
+		isToDo    bool
+	}{
+		"scheduled":                   {scheduled: beside, isToDo: true},
+		"with a copy on that disk":    {scheduled: beside, given: t.TempDir(), isToDo: true},
+		"with a copy elsewhere":       {scheduled: beside, given: "s3://backups/chat"},
+		"by hand":                     {given: t.TempDir(), isToDo: true},
+		"by hand, besides a schedule": {scheduled: onShare, given: t.TempDir()},
+		"on a share":                  {scheduled: onShare},
+	} {
+		f := healthy()
+		f.Backup, f.Machines[0].Backup = nil, c.scheduled
+		if c.given != "" {
+			f.Backup = &Backup{Dir: c.given, Last: f.Now}
+			f.LocateBackup([]config.Config{{Data: data}})
+		}
+		var got findings
+		backups(f, &got)
+		isAboutTheDisk := func(x Finding) bool { return x.ToDo() && strings.Contains(x.Text, "same disk") }
+		if slices.ContainsFunc(got, isAboutTheDisk) != c.isToDo {
+			t.Errorf("%s: %+v", name, got)
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
+	"parley/internal/storage/destination"
 	"parley/internal/storage/s3/s3test"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
@@ -22,6 +23,7 @@ func TestScheduledBackups(t *testing.T) {
 	if err := os.WriteFile(secret, []byte("secret"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	mark(t, destination.Place{Bucket: server.Open(t)})
 	server.Down(true)
 	x := newTrio(t, func(c *config.Config) {
 		c.Backup.Every = time.Second

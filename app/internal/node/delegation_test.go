@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -35,19 +34,13 @@ func (x *trio) leaderFirst() []*Node {
 
 func TestBackupsLeaveALostMount(t *testing.T) {
 	t.Parallel()
-	testBackupsMove(t, false, func(string) error { return nil })
-}
-
-func TestBackupsAvoidACurrentCopy(t *testing.T) {
-	suite.Long(t)
-	t.Parallel()
-	testBackupsMove(t, true, func(string) error { return nil })
+	testBackupsMove(t, func(string) error { return nil })
 }
 
 func TestBackupsLeaveAHungMount(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	testBackupsMove(t, false, func(dir string) error {
+	testBackupsMove(t, func(dir string) error {
 		mark := filepath.Join(dir, destination.MarkName)
 		t.Cleanup(func() {
 			if writer, err := os.OpenFile(mark, os.O_RDWR, 0); err == nil { // ends the reads that hang
@@ -59,8 +52,8 @@ func TestBackupsLeaveAHungMount(t *testing.T) {
 }
 
 // testBackupsMove replaces the leader's mount by an empty directory, which spoil may change. The node that would be
-// chosen first has a copy of the share: a current one, or an old one from release 0.6. A mount is a symbolic link.
-func testBackupsMove(t *testing.T, copyIsCurrent bool, spoil func(dir string) error) {
+// chosen first has an old copy of the share. A mount is a symbolic link.
+func testBackupsMove(t *testing.T, spoil func(dir string) error) {
 	t.Helper()
 	must := func(errs ...error) {
 		t.Helper()
@@ -84,24 +77,14 @@ func testBackupsMove(t *testing.T, copyIsCurrent bool, spoil func(dir string) er
 		until(t, "a backup of "+string(n.id), func() bool { return n.backups.Last().After(since) })
 	}
 	backsUp(leader, "first")
-	copyMark := func(withOrigin bool) {
-		mark, err := os.ReadFile(filepath.Join(share, destination.MarkName))
-		if !withOrigin {
-			mark, _, _ = bytes.Cut(mark, []byte(`{"dir"`))
-		}
-		must(err, os.WriteFile(filepath.Join(copied, destination.MarkName), mark, 0o600))
-	}
-	copyMark(false)
+	oldMark, err := os.ReadFile(filepath.Join(share, destination.MarkName))
+	must(err, os.WriteFile(filepath.Join(copied, destination.MarkName), oldMark, 0o600))
 	mount(string(withCopy.id), copied)
 	backsUp(leader, "second")
 	backsUp(leader, "third")
 
 	must(spoil(local))
 	mount(string(leader.id), local)
-	if copyIsCurrent {
-		until(t, "the leader has stopped writing", func() bool { return leader.backups.Err() != nil })
-		copyMark(true)
-	}
 	backsUp(healthy, "fourth")
 	if leader.backups.Err() == nil || leader.backupStatus() != nil || healthy.backupStatus() == nil {
 		t.Errorf("the leader has the problem %v and the status %v", leader.backups.Err(), leader.backupStatus())
@@ -137,6 +120,7 @@ func TestBackupsLeaveANodeWithoutTheBucket(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	server, secrets := s3test.New(t), t.TempDir()
+	mark(t, destination.Place{Bucket: server.Open(t)})
 	x := newTrio(t, func(c *config.Config) {
 		secret := filepath.Join(secrets, c.Node)
 		if err := os.WriteFile(secret, []byte("secret"), 0o600); err != nil {

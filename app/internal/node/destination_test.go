@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,63 @@ import (
 	"parley/internal/storage/destination"
 	"parley/log/event"
 )
+
+// mark does what `parley destination mark` does with a new destination.
+func mark(t *testing.T, place destination.Place) {
+	t.Helper()
+	if err := place.Mark(t.Context(), 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func markedDir(t *testing.T, dir string) string {
+	t.Helper()
+	mark(t, destination.Place{Dir: dir})
+	return dir
+}
+
+// markNewDirectories marks the directories that a configuration names for the first time, as an operator does.
+func (x *trio) markNewDirectories(c *config.Config) {
+	var dirs []string
+	if c.Backup.Dir != "" && c.Backup.S3.Endpoint == "" {
+		dirs = append(dirs, c.Backup.Dir)
+	}
+	for _, feed := range c.Feeds {
+		dirs = append(dirs, feed.Dir)
+	}
+	for _, dir := range dirs {
+		if _, isKnown := x.knownDirs.LoadOrStore(dir, true); !isKnown {
+			markedDir(x.t, dir)
+		}
+	}
+}
+
+func TestUnmarkedDirectoriesGetNothing(t *testing.T) {
+	t.Parallel()
+	share := t.TempDir()
+	backups, archive := filepath.Join(share, "backup"), filepath.Join(share, "archive")
+	x := configurePool(t, 1, slog.New(slog.DiscardHandler), func(c *config.Config) {
+		c.Backup.Dir = backups
+		c.Feeds = []config.Feed{{Name: "arc", Adapter: "jsonl", Dir: archive, Every: time.Second}}
+	})
+	x.knownDirs.Store(backups, true)
+	x.knownDirs.Store(archive, true)
+	x.start()
+	n := x.nodes[0]
+	until(t, "the alerts", func() bool {
+		return destination.IsMissing(n.backupProblem()) && n.archives.WrongFiles() != nil &&
+			n.archives.Feeds.List()[0].Failures > 0
+	})
+	if written, err := os.ReadDir(share); err != nil || len(written) > 0 {
+		t.Fatalf("the mount point has %v, %v", written, err)
+	}
+	markedDir(t, backups)
+	markedDir(t, archive)
+	until(t, "a delivery and a backup", func() bool {
+		fd, _ := n.views.State().Feed("arc")
+		return fd.Last.Name != "" && !n.backups.Last().IsZero()
+	})
+}
 
 // Without the share, nothing is written below its mount point and no receipt is issued, even by nodes that have
 // never seen its mark. With the share they go on.

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,9 +24,9 @@ type mountedFeed struct {
 	users  int
 }
 
-func newMountedFeed(t *testing.T, dirOf func(node string) string) *mountedFeed {
+func newMountedFeed(t *testing.T, nodes int, dirOf func(node string) string) *mountedFeed {
 	x := &mountedFeed{trio: &trio{t: t}, points: t.TempDir()}
-	x.trio = newTrio(t, func(c *config.Config) {
+	x.trio = newPool(t, nodes, slog.New(slog.DiscardHandler), func(c *config.Config) {
 		dir := x.mount(c.Node, dirOf(c.Node))
 		c.Feeds = []config.Feed{{Name: "arc", Adapter: "jsonl", Dir: dir, Every: time.Second}}
 	})
@@ -57,6 +58,10 @@ func (x *mountedFeed) change() (delivered func() bool) {
 	return func() bool { return x.feed().Receipt > head && x.feed().CutLast == 0 }
 }
 
+func (x *mountedFeed) refusesOldCopy() bool {
+	return strings.Contains(x.owner().archives.Feeds.List()[0].LastError, "is an old copy of the archive")
+}
+
 // copyOf copies a share between two deliveries.
 func (x *mountedFeed) copyOf(share string) (dir string) {
 	until(x.t, "a copy", func() bool {
@@ -69,7 +74,7 @@ func (x *mountedFeed) copyOf(share string) (dir string) {
 func TestOwnerWritesNothingToAStaleCopy(t *testing.T) {
 	t.Parallel()
 	share := t.TempDir()
-	x := newMountedFeed(t, func(string) string { return share })
+	x := newMountedFeed(t, 3, func(string) string { return share })
 	until(t, "a delivery", x.change())
 	stale := x.copyOf(share)
 	until(t, "a delivery that the copy lacks", x.change())
@@ -77,9 +82,7 @@ func TestOwnerWritesNothingToAStaleCopy(t *testing.T) {
 		x.mount(string(n.id), stale)
 	}
 	delivered := x.change()
-	until(t, "the refusal", func() bool {
-		return strings.Contains(x.owner().archives.Feeds.List()[0].LastError, "is an old copy of the archive")
-	})
+	until(t, "the refusal", x.refusesOldCopy)
 	if delivered() {
 		t.Fatal("the feed has delivered to the copy")
 	}
@@ -93,7 +96,7 @@ func TestFeedLeavesAStaleCopy(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	share := t.TempDir()
-	x := newMountedFeed(t, func(string) string { return share })
+	x := newMountedFeed(t, 3, func(string) string { return share })
 	until(t, "a delivery", x.change())
 	stale := x.copyOf(share)
 	until(t, "a delivery that the copy lacks", x.change())
@@ -107,7 +110,7 @@ func TestFeedLeavesAStaleCopy(t *testing.T) {
 func TestArchiveMovesToACompleteCopy(t *testing.T) {
 	t.Parallel()
 	share := t.TempDir()
-	x := newMountedFeed(t, func(string) string { return share })
+	x := newMountedFeed(t, 3, func(string) string { return share })
 	until(t, "a delivery", x.change())
 	x.stopAll()
 	moved := x.copyOf(share)
@@ -121,13 +124,44 @@ func TestArchiveMovesToACompleteCopy(t *testing.T) {
 	until(t, "a delivery to the copy", x.change())
 }
 
-func TestNodesWithDifferentDirectoriesDoubtTheOwnerToo(t *testing.T) {
+// Another program has taken the files, so only the mark tells the archive from its old copy.
+func TestSingleServerTellsAnEmptiedArchiveFromItsOldCopy(t *testing.T) {
 	t.Parallel()
-	x := newMountedFeed(t, func(string) string { return t.TempDir() })
+	share := t.TempDir()
+	x := newMountedFeed(t, 1, func(string) string { return share })
+	collect := func() {
+		files, _ := filepath.Glob(filepath.Join(share, "arc-*")) // the pattern is valid
+		for _, file := range files {
+			if err := os.Remove(file); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
 	until(t, "a delivery", x.change())
-	owner := x.owner()
-	other := x.nodes[slices.IndexFunc(x.nodes, func(n *Node) bool { return n != owner })]
-	until(t, "the warning", func() bool {
-		return strings.Contains(fmt.Sprint(other.archives.WrongFiles()), string(owner.id)+" may be writing to its own")
+	collect()
+	stale := x.copyOf(share)
+	until(t, "a delivery to the emptied archive", x.change())
+	x.mount("n1", stale)
+	delivered := x.change()
+	until(t, "the refusal", x.refusesOldCopy)
+	if files, _ := filepath.Glob(filepath.Join(stale, "arc-*")); len(files) > 0 {
+		t.Fatalf("the copy has got %v", files)
+	}
+	x.mount("n1", share)
+	until(t, "a delivery to the share", delivered)
+}
+
+func TestLostOwnersFeedGoesToADirectoryThatIsMarkedAsNew(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	x := newMountedFeed(t, 3, func(string) string { return t.TempDir() })
+	until(t, "a delivery", x.change())
+	lost := slices.Index(x.nodes, x.owner())
+	x.stop(lost)
+	survivor := x.nodes[(lost+1)%len(x.nodes)]
+	head := survivor.log.Head().Offset
+	until(t, "a delivery of another node", func() bool {
+		fd, _ := survivor.views.State().Feed("arc")
+		return fd.Receipt > head
 	})
 }

@@ -39,7 +39,8 @@ func TestOldSiteIsFenced(t *testing.T) {
 		c.MailServers = []config.MailServer{{Name: "relay", Address: mailbox.Addr, NoTLS: true}}
 		c.Mail = config.Mail{Server: "relay", From: "chat@contoso.test"}
 	})
-	info := event.FeedInfo{Adapter: "jsonl", Options: []event.FeedOption{{Name: "dir", Value: t.TempDir()}}}
+	archive := markedDir(t, t.TempDir())
+	info := event.FeedInfo{Adapter: "jsonl", Options: []event.FeedOption{{Name: "dir", Value: archive}}}
 	admin := chat.Origin{By: "admin:test", Trusted: true}
 	setFeed := chat.Request{Origin: admin, Command: &chat.SetFeed{Feed: "archive", Info: info}}
 	if _, err := x.nodes[0].Do(t.Context(), setFeed); err != nil {

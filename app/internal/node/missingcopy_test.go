@@ -27,7 +27,7 @@ func TestMissingCopyOfASharedFileIsReported(t *testing.T) {
 		"uploads":  {Adapter: "lyncxml", Kinds: []string{"file_uploaded"}},
 	}
 	set := func(feed string, info event.FeedInfo) {
-		dir := filepath.Join(x.share, feed)
+		dir := markedDir(t, filepath.Join(x.share, feed))
 		info.Options = []event.FeedOption{{Name: "dir", Value: dir}, {Name: "files", Value: "true"}}
 		x.do(chat.Origin{By: "admin:test", Trusted: true}, &chat.SetFeed{Feed: feed, Info: info})
 	}

@@ -37,6 +37,8 @@ type trio struct {
 	nodes  []*Node
 	log    *slog.Logger // of the nodes that are opened next
 	timing *timing      // nil: the default
+
+	knownDirs sync.Map // see markNewDirectories
 }
 
 func newTrio(t *testing.T, change ...func(*config.Config)) *trio {
@@ -91,6 +93,7 @@ func (x *trio) start() {
 
 func (x *trio) open(i int) *Node {
 	x.t.Helper()
+	x.markNewDirectories(&x.cfg[i])
 	n, err := openWithTiming(x.cfg[i], x.log, nil, *cmp.Or(x.timing, &defaultTiming))
 	if err != nil {
 		x.t.Fatalf("open node %d: %v", i+1, err)

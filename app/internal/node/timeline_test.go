@@ -83,7 +83,7 @@ func newTimeTravel(t *testing.T) *timeTravel {
 	x.configure(pool)
 	x.start()
 	for _, adapter := range travellingFeeds {
-		dir := event.FeedOption{Name: "dir", Value: filepath.Join(x.share, "archive")}
+		dir := event.FeedOption{Name: "dir", Value: markedDir(t, filepath.Join(x.share, "archive"))}
 		info := event.FeedInfo{Adapter: adapter, Options: []event.FeedOption{dir}}
 		x.do(chat.Origin{By: "admin:test", Trusted: true}, &chat.SetFeed{Feed: adapter, Info: info})
 	}

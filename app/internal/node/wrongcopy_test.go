@@ -195,7 +195,7 @@ func TestWrongCopyReachesNoArchive(t *testing.T) {
 		})
 	}
 	own := n.agent.Request(nil).Origin
-	info := event.FeedInfo{Adapter: "lyncxml", Options: []event.FeedOption{{Name: "dir", Value: dir}}}
+	info := event.FeedInfo{Adapter: "lyncxml", Options: []event.FeedOption{{Name: "dir", Value: markedDir(t, dir)}}}
 	do(own, &chat.SetFeed{Feed: "xml", Info: info})
 	awaitDelivery := func() {
 		head := n.log.Head().Offset

@@ -158,6 +158,9 @@ func (p *Pool) finishAdded(n Node, now time.Time) error {
 	if err := c.Check(now); err != nil {
 		return err
 	}
+	if err := markArchives(c); err != nil { // before the operator's feeds are carried over
+		return err
+	}
 	if p.ToDo, err = p.carryToAdded(draft); err != nil {
 		return err
 	}

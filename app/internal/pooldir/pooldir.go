@@ -23,6 +23,7 @@ package pooldir
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -40,6 +41,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/durable"
+	"parley/internal/storage/destination"
 )
 
 // Names of the files.
@@ -208,8 +210,21 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 		if err := c.Check(now); err != nil {
 			return nil, err
 		}
+		if err := markArchives(c); err != nil {
+			return nil, err
+		}
 	}
 	return p, nil
+}
+
+// markArchives marks the directories of the feeds in a new configuration. Only a demo has one.
+func markArchives(c config.Config) error {
+	for _, feed := range c.Feeds {
+		if err := (destination.Place{Dir: feed.Dir}).Mark(context.Background(), 0o750); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // poolFiles creates the keys of a new pool, and returns its files in the order in which they are written.

@@ -36,7 +36,7 @@ func (l *fakeLog) CatchUp(context.Context) error {
 }
 
 func newUse(place Place) Use {
-	return Use{Place: place, Perm: 0o700, Lacks: func(context.Context, bool) (string, error) { return "", nil }}
+	return Use{Place: place, Perm: 0o700, MayMark: func(context.Context) (bool, error) { return true, nil }}
 }
 
 func verdict(err error) string {

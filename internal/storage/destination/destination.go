@@ -1,8 +1,8 @@
-// Package destination tells a missing destination from a new one. A destination is a directory, or a folder in a
+// Package destination keeps writers away from the wrong place. A destination is a directory, or a folder in a
 // bucket, that receives backups, the files of a feed, or the files that users share.
 //
-// A destination gets a mark at its first use, and nothing is written where that mark is missing. Without the mark, a
-// share that is not mounted would look like a new directory, and the node would write to its own disk.
+// A destination gets a mark when a command orders it, and nothing is written where that mark is missing. Without the
+// mark, a share that is not mounted would look like a new directory, and the node would write to its own disk.
 //
 // The mark also says which pool writes there, and how far its audit log has come. A destination is outside the pool's
 // disks, so it reveals when these were put back to an old copy.
@@ -117,15 +117,12 @@ func (p Place) Confirm(ctx context.Context) error {
 	if err != nil || marked {
 		return err
 	}
-	return &MissingError{Place: p, Why: markedBefore}
+	return &MissingError{Place: p}
 }
 
-const markedBefore = "it had the mark before"
-
-// MissingError says that a destination has no mark, and is not new.
+// MissingError says that a destination has no mark.
 type MissingError struct {
 	Place Place
-	Why   string // what shows that the destination is not new, as a clause
 	// IsArchive says that a feed delivers there. Unlike a backup, it does not write its earlier files again.
 	IsArchive bool
 }
@@ -141,9 +138,9 @@ func (e *MissingError) Error() string {
 	if e.IsArchive {
 		where += ". " + SplitsArchive
 	}
-	return fmt.Sprintf("%s has no mark %s, but %s. %s Nothing is written there until the mark is back. "+
-		"If it is the right place, and is new or was emptied on purpose, run `parley destination mark %[1]s`%[5]s",
-		e.Place, MarkName, e.Why, question, where)
+	return fmt.Sprintf("%s has no mark %s in it, so nothing is written there. %s "+
+		"If it is the right place, and is new or was emptied on purpose, run `parley destination mark %[1]s`%[4]s",
+		e.Place, MarkName, question, where)
 }
 
 // IsMissing reports whether an error is a MissingError.

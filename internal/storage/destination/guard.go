@@ -21,10 +21,9 @@ type Use struct {
 	Place
 	Purpose string      // such as "backup" or "feed archive"; "": the destination is not remembered
 	Perm    fs.FileMode // of a new directory
-	// Lacks is asked about a destination without a mark. It returns what shows that the destination should have
-	// contents, as a clause; "" if it has them, or if nothing was ever written there. moved says that this node has
-	// used another destination for the purpose, so the settings were changed.
-	Lacks func(ctx context.Context, moved bool) (why string, err error)
+	// MayMark is asked about a destination in which this node has never seen a mark. It reports whether a command has
+	// ordered one, or the pool's files from a release without marks are there. nil: the answer is no.
+	MayMark func(ctx context.Context) (bool, error)
 	// HasOwnFile is asked about a destination whose mark names only other pools. It reports whether this pool has
 	// written a file that is there: under release 0.4, pools could share a directory. It may be nil.
 	HasOwnFile func(ctx context.Context) (bool, error)
@@ -32,8 +31,6 @@ type Use struct {
 	Exclusive bool
 	// MayBeTemporary allows a place that Place.CheckLasting refuses.
 	MayBeTemporary bool
-	// MayBeUnmounted allows a new place in spite of Place.MissingMount.
-	MayBeUnmounted bool
 	// IsArchive is as in MissingError.
 	IsArchive bool
 }
@@ -70,7 +67,7 @@ type Guard struct {
 var ErrTrial = errors.New("this pool is a trial copy, and writes nothing outside its own directory; " +
 	"to go live, restore again without --trial")
 
-// memoryFile is the file of a Guard in the data directory. Without it, Use.Lacks alone decides.
+// memoryFile is the file of a Guard in the data directory. Without it, Use.MayMark alone decides.
 const memoryFile = "destinations.json"
 
 // NewGuard returns the guard of the node with a data directory.
@@ -103,8 +100,8 @@ func (g *Guard) Check(ctx context.Context, u Use) error {
 	return u.Tag(g.probe(ctx, u))
 }
 
-// Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled, and
-// notes in the mark how far the log has come.
+// Prepare is Check for a writer: it makes the mark that Use.MayMark allows, and notes in the mark how far the log has
+// come.
 func (g *Guard) Prepare(ctx context.Context, u Use) error {
 	if g.Trial {
 		return ErrTrial
@@ -112,16 +109,31 @@ func (g *Guard) Prepare(ctx context.Context, u Use) error {
 	return u.Tag(g.prepare(ctx, u))
 }
 
-func (g *Guard) prepare(ctx context.Context, u Use) error {
+// EnsureMark is CheckMark that makes the mark that Use.MayMark allows. It leaves an existing mark unchanged.
+func (g *Guard) EnsureMark(ctx context.Context, u Use) error {
+	if g.Trial {
+		return ErrTrial
+	}
+	_, err := g.ensureMark(ctx, u)
+	return u.Tag(err)
+}
+
+func (g *Guard) ensureMark(ctx context.Context, u Use) (markState, error) {
 	state, err := g.inspect(ctx, u)
+	if err != nil || state != markAbsent {
+		return state, err
+	}
+	if err := u.Mark(ctx, u.Perm); err != nil {
+		return state, err
+	}
+	g.remember(u)
+	return state, nil
+}
+
+func (g *Guard) prepare(ctx context.Context, u Use) error {
+	state, err := g.ensureMark(ctx, u)
 	if err != nil {
 		return err
-	}
-	if state == markAbsent {
-		if err := u.Mark(ctx, u.Perm); err != nil {
-			return err
-		}
-		g.remember(u)
 	}
 	if g.Log != nil && !u.Exclusive {
 		g.record(ctx, u.Place, state)
@@ -140,7 +152,7 @@ const (
 
 func (g *Guard) inspect(ctx context.Context, u Use) (state markState, err error) {
 	// The memory comes first: another goroutine may mark the destination right after this one has looked.
-	wasMarked, moved := g.recall(u)
+	wasMarked := g.hasSeenMark(u.Place)
 	marked, err := u.Marked(ctx)
 	if err != nil {
 		return markAbsent, err
@@ -150,27 +162,13 @@ func (g *Guard) inspect(ctx context.Context, u Use) (state markState, err error)
 			return markAbsent, err
 		}
 	}
-	why := markedBefore
-	if !marked && !wasMarked {
-		if why, err = u.Lacks(ctx, moved); err != nil {
-			return markAbsent, err
-		}
-		// The entry for the mount may be outdated, so a directory that is in use is still adopted.
-		if why == "" && !u.MayBeUnmounted {
-			if missing := u.MissingMount(); missing != "" && !u.hasFiles() {
-				why = missing
-			}
-		}
-		if why == "" {
-			return markAbsent, nil
-		}
-		// Another node may have marked and used the destination meanwhile.
-		if marked, err = u.Marked(ctx); err != nil {
+	if !marked && !wasMarked && u.MayMark != nil {
+		if allowed, err := u.MayMark(ctx); err != nil || allowed {
 			return markAbsent, err
 		}
 	}
 	if !marked {
-		return markAbsent, &MissingError{Place: u.Place, Why: why, IsArchive: u.IsArchive}
+		return markAbsent, &MissingError{Place: u.Place, IsArchive: u.IsArchive}
 	}
 	if state, err = g.readMark(ctx, u); err == nil {
 		g.remember(u)
@@ -197,12 +195,11 @@ func (g *Guard) readMark(ctx context.Context, u Use) (markState, error) {
 	return markOwn, refusal
 }
 
-// recall reports whether the destination had a mark, for any purpose, and whether the purpose had another destination.
-func (g *Guard) recall(u Use) (wasMarked, moved bool) {
+// hasSeenMark reports whether a destination had a mark, for any purpose.
+func (g *Guard) hasSeenMark(p Place) bool {
 	g.mu.LockLong()
 	defer g.mu.Unlock()
-	before := g.marked[u.Purpose]
-	return slices.Contains(slices.Collect(maps.Values(g.marked)), u.String()), before != "" && before != u.String()
+	return slices.Contains(slices.Collect(maps.Values(g.marked)), p.String())
 }
 
 // remember notes a mark. A full disk must not stop deliveries to another one, so the next call tries again to save it.

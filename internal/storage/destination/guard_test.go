@@ -1,8 +1,6 @@
 package destination
 
 import (
-	"context"
-	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -11,10 +9,6 @@ import (
 
 	"parley/internal/storage/s3/s3test"
 )
-
-func lacking(why string) func(context.Context, bool) (string, error) {
-	return func(context.Context, bool) (string, error) { return why, nil }
-}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -41,7 +35,8 @@ func TestGuard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ctx, data := t.Context(), t.TempDir()
 			restart := func() *Guard { return NewGuard(data, slog.New(slog.DiscardHandler)) }
-			use := Use{Place: c.place, Purpose: "backup", Perm: 0o700, Lacks: lacking("")}
+			use := newUse(c.place)
+			use.Purpose = "backup"
 			unmarked := func(when string) {
 				t.Helper()
 				if marked, err := use.Marked(ctx); marked || err != nil {
@@ -57,8 +52,8 @@ func TestGuard(t *testing.T) {
 				unmarked(when)
 			}
 			guard, expected := restart(), use
-			expected.Lacks = lacking("receipts name it")
-			refused("a node that never used it", guard.Prepare(ctx, expected))
+			expected.MayMark = nil
+			refused("without an order", guard.Prepare(ctx, expected))
 			must(t, guard.Check(ctx, use))
 			unmarked("after a look")
 			must(t, guard.Prepare(ctx, use))
@@ -78,25 +73,11 @@ func TestGuard(t *testing.T) {
 	}
 }
 
-func TestChangedDestination(t *testing.T) {
-	data, logger := t.TempDir(), slog.New(slog.DiscardHandler)
-	use := Use{Place: Place{Dir: t.TempDir()}, Purpose: "feed a", Lacks: lacking("")}
-	must(t, NewGuard(data, logger).Prepare(t.Context(), use))
-	use.Dir = t.TempDir()
-	use.Lacks = func(_ context.Context, moved bool) (string, error) {
-		if moved {
-			return "", nil
-		}
-		return "", errors.New("the change was not noticed")
-	}
-	must(t, NewGuard(data, logger).Prepare(t.Context(), use))
-}
-
 // A destination that cannot be looked at is neither missing nor new.
 func TestUnknownDestination(t *testing.T) {
 	server := s3test.New(t)
 	server.Down(true)
-	use := Use{Place: Place{Bucket: server.Open(t)}, Lacks: lacking("")}
+	use := newUse(Place{Bucket: server.Open(t)})
 	if err := new(Guard).Check(t.Context(), use); err == nil || IsMissing(err) {
 		t.Errorf("got %v", err)
 	}

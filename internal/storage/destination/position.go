@@ -172,9 +172,9 @@ func (p Place) rewrite(ctx context.Context, writer string, change markChange) er
 	return nil
 }
 
-func (p Place) rewriteDirectory(ctx context.Context, writer string, change markChange, byHand bool) error {
+func (p Place) rewriteDirectory(ctx context.Context, writer string, change markChange, asNew bool) error {
 	_, err := unlessHung(ctx, &disk, filepath.Join(p.Dir, MarkName), func() (struct{}, error) {
-		return struct{}{}, rewriteFile(p.Dir, writer, change, byHand)
+		return struct{}{}, rewriteFile(p.Dir, writer, change, asNew)
 	})
 	if err != nil {
 		return fmt.Errorf("cannot update the mark of %s: %w", p, p.explain(err))
@@ -199,7 +199,7 @@ func (p Place) rewriteObject(ctx context.Context, change markChange) error {
 }
 
 // rewriteFile keeps the directory open. So if its share is unmounted meanwhile, the mount point gets no mark.
-func rewriteFile(dir, writer string, change markChange, byHand bool) error {
+func rewriteFile(dir, writer string, change markChange, asNew bool) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
@@ -217,20 +217,20 @@ func rewriteFile(dir, writer string, change markChange, byHand bool) error {
 	if !changed {
 		return nil
 	}
-	from := origin{Dir: filepath.Clean(dir), ByHand: byHand || old.origin.ByHand && !old.isCopy()}
+	note := markNote{Dir: filepath.Clean(dir), New: asNew}
 	// A rename over a file is not atomic on every share, and the mark must never be missing.
 	f, err = root.OpenFile(MarkName, os.O_WRONLY, 0)
 	if errors.Is(err, fs.ErrPermission) {
-		return replaceMark(root, writer, positions, from)
+		return replaceMark(root, writer, positions, note)
 	}
 	if err != nil {
 		return err
 	}
-	return writeMark(f, positions, from)
+	return writeMark(f, positions, note)
 }
 
 // replaceMark puts a mark in the place of one that another user owns, such as root.
-func replaceMark(root *os.Root, writer string, positions []Position, from origin) error {
+func replaceMark(root *os.Root, writer string, positions []Position, note markNote) error {
 	temp := MarkName + "." + writer + ".tmp"
 	_ = root.Remove(temp) // a crash may have left it; otherwise creating it fails
 	f, err := root.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, markMode)
@@ -238,7 +238,7 @@ func replaceMark(root *os.Root, writer string, positions []Position, from origin
 		return err
 	}
 	_ = f.Chmod(markMode) // despite the umask, because root and the service both write; SMB has no modes
-	if err = writeMark(f, positions, from); err == nil {
+	if err = writeMark(f, positions, note); err == nil {
 		err = root.Rename(temp, MarkName)
 	}
 	if err != nil {

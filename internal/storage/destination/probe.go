@@ -128,3 +128,25 @@ func writeAndRemove(root *os.Root, name string) error {
 	_ = root.Remove(name) // WORM storage refuses that, and still takes deliveries
 	return err
 }
+
+// ProveWritable writes, syncs and removes a hidden file in a directory. Unlike Check it takes no shortcut, so it is for
+// the moments in which a feed needs another owner.
+func (g *Guard) ProveWritable(ctx context.Context, dir string) error {
+	name := g.probeName()
+	_, err := unlessHung(ctx, &disk, filepath.Join(dir, name), func() (none struct{}, _ error) {
+		root, err := os.OpenRoot(dir) // if the share is unmounted meanwhile, its mount point gets no file
+		if err != nil {
+			return none, err
+		}
+		defer root.Close()
+		if err := writeAndRemove(root, name); !errors.Is(err, fs.ErrExist) {
+			return none, err
+		}
+		// WORM storage has kept the last file, or another feed tests the same directory right now.
+		return none, checkAccessAndSpace(dir)
+	})
+	if err != nil {
+		return &UnwritableError{Place: Place{Dir: dir}, Cause: Explain(dir, err)}
+	}
+	return nil
+}

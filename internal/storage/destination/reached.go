@@ -11,18 +11,11 @@ func (g *Guard) HighestSeen(place Place, timeline uint64) uint64 {
 }
 
 // Reached is Check with a new probe. It returns the offset that the mark has for the pool's timeline. That is 0 in
-// a place that the pool has never written to, and in a copy of a directory.
+// a place that the pool has never written to.
 func (g *Guard) Reached(ctx context.Context, u Use) (offset uint64, err error) {
 	g.writableUntil.Delete(u.String())
 	if err := g.Check(ctx, u); err != nil {
 		return 0, err
-	}
-	if u.Bucket == nil {
-		found, err := g.Provenance(ctx, u.Dir)
-		if found.Copy {
-			return 0, err
-		}
-		return found.Offset, err
 	}
 	head, err := g.Log.Head()
 	if err != nil {

@@ -11,8 +11,7 @@ func (g *Guard) Uncompared(place Place) bool {
 	if _, done := g.compared.Load(place.String()); done {
 		return false
 	}
-	known, _ := g.recall(Use{Place: place})
-	return known
+	return g.hasSeenMark(place)
 }
 
 // CompareKnown is CompareAtStart for a place that must have a mark. A rollback is reported, and is no error.

@@ -47,7 +47,7 @@ func (a *Archive) Reach(ctx context.Context, fd *chat.Feed, lastFile event.Offse
 		if err := a.checkPresent(ctx, f, at, fd.Name); err != nil {
 			return takeover.Different, err
 		}
-		return takeover.Vouched, nil
+		return takeover.Chosen, nil
 	}
 	if len(owner.Versions) != 1 || owner.Markers > 0 { // the request below could store a locked object
 		return takeover.Same, nil

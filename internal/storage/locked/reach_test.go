@@ -38,7 +38,7 @@ func TestReach(t *testing.T) {
 	for name, versions := range p.server.Objects() {
 		copied.Set(name, versions...)
 	}
-	want("another bucket, before the first delivery", s3test.NewLocked(t), takeover.Vouched)
+	want("another bucket, before the first delivery", s3test.NewLocked(t), takeover.Chosen)
 	want("the bucket, before the first delivery", p.server, takeover.Same)
 	p.cut(0)
 	p.finish()

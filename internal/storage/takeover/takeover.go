@@ -43,8 +43,8 @@ type Reach uint8
 const (
 	Unknown     Reach = iota
 	Unreachable       // it cannot reach the destination, or cannot write to it
-	Different         // it has something else under the name of the destination, such as a copy
-	Vouched           // it can write to a place that an operator has chosen, but that may not be the owner's
+	Different         // it has something else under the name of the destination, such as an old copy
+	Chosen            // it can write to a place that lacks the last delivery, but that an operator has chosen
 	Unprovable        // the adapter cannot show where it delivers
 	Same              // it can write to the destination that has the feed's deliveries
 )

@@ -304,6 +304,9 @@ func TestArchiveOnTheDiskOfAnotherNode(t *testing.T) {
 	t.Parallel()
 	feeds := []map[string]string{{"name": "own", "adapter": "lyncxml", "dir": "own", "every": "1s"}}
 	s := newArchivist(t, 3, pooltest.Config{"feeds": feeds})
+	for _, node := range s.pool.Nodes {
+		s.pool.MustRun("destination", "mark", filepath.Join(s.pool.Dir, string(node.ID), "own"))
+	}
 	s.deliver()
 	files, err := filepath.Glob(filepath.Join(s.pool.Dir, "*", "own", "own-*"))
 	if err != nil || len(files) == 0 {

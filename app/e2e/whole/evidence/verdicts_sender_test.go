@@ -51,6 +51,7 @@ func newProofSender(t *testing.T, nodes int) *proofSender {
 	s.pool = pooltest.New(t, pooltest.Options{Nodes: nodes, Demo: true, Config: pooltest.Config{
 		"feeds": nil, "backup.dir": s.backupDir(), "locked_buckets": pooltest.BucketConfig(t, s.bucket),
 	}})
+	s.run("destination mark", s.backupDir())
 	s.firstKey = s.pool.ReadFile(publicKeyFile)
 	admin := s.pool.Admin()
 	for _, user := range []string{"alice", "bob"} {

@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/compliance"
 	"parley/compliance/lyncxml"
+	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
@@ -72,6 +73,9 @@ func initPool(dir string, basePort int) (cfg config.Config, err error) {
 		return cfg, err
 	}
 	if cfg, err = p.Nodes[0].Load(nil); err != nil {
+		return cfg, err
+	}
+	if err := (destination.Place{Dir: cfg.Feeds[0].Dir}).Mark(context.Background(), 0o750); err != nil {
 		return cfg, err
 	}
 	return cfg, os.MkdirAll(cfg.Data, 0o700)

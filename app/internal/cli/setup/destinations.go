@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -59,4 +60,9 @@ func (c *claimedDirectory) giveTo(a *account) error {
 // probe writes a temporary file into a directory, as a node does before it accepts a feed, and removes the file.
 func probe(dir string) error {
 	return destination.Explain(dir, compliance.Probe(compliance.OS{}, dir, "init"))
+}
+
+// markBackupDir marks the directory for backups, because no node does.
+func (p *plan) markBackupDir(ctx context.Context) error {
+	return p.account.run(func() error { return destination.Place{Dir: p.backupDir}.Mark(ctx, destinationMode) })
 }

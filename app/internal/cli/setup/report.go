@@ -1,15 +1,14 @@
 package setup
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"strings"
-	"syscall"
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/internal/text/plain"
 )
 
@@ -120,9 +119,12 @@ func (p *plan) stepsToAllowWriting(dir string) []string {
 
 // isOnDataDisk reports whether a directory is on the file system of the data.
 func (p *plan) isOnDataDisk(dir string) bool {
-	var data, other syscall.Stat_t
-	err := p.account.run(func() error { return errors.Join(syscall.Stat(p.dataDir, &data), syscall.Stat(dir, &other)) })
-	return err != nil || data.Dev == other.Dev // after an error, that is the cautious answer
+	shares := true // after an error, that is the cautious answer
+	_ = p.account.run(func() error {
+		shares = destination.Place{Dir: dir}.SharesDiskWith(p.dataDir)
+		return nil
+	})
+	return shares
 }
 
 var plainWord = regexp.MustCompile(`^[\w/.+-]+$`)

@@ -75,7 +75,7 @@ func (p *plan) restoreInto(ctx context.Context, sh *shell.Shell, restoring backu
 	if err != nil {
 		return restored, err
 	}
-	if err := p.markBackupDir(ctx, restored.State); err != nil {
+	if err := p.prepareRestoredBackupDir(ctx, restored.State); err != nil {
 		return restored, err
 	}
 	if err := moveData(restored.Pool, data); err != nil {
@@ -84,8 +84,8 @@ func (p *plan) restoreInto(ctx context.Context, sh *shell.Shell, restoring backu
 	return restored, p.account.takeOwnership(append(private, data)...)
 }
 
-// markBackupDir readies the directory for the backups of a restored server. A trial copy has none.
-func (p *plan) markBackupDir(ctx context.Context, s *chat.State) error {
+// prepareRestoredBackupDir readies the directory for the backups of a restored server. A trial copy has none.
+func (p *plan) prepareRestoredBackupDir(ctx context.Context, s *chat.State) error {
 	if p.backupDir == "" {
 		return nil
 	}
@@ -94,8 +94,7 @@ func (p *plan) markBackupDir(ctx context.Context, s *chat.State) error {
 			return fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
 		}
 	}
-	// The log may know the path from the old server's backups, and would take the empty directory for a lost share.
-	return p.account.run(func() error { return destination.Place{Dir: p.backupDir}.Mark(ctx, destinationMode) })
+	return p.markBackupDir(ctx)
 }
 
 // asReaderOf calls restore as root, or as the service's user if the backup is on a share that refuses root.

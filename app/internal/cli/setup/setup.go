@@ -94,6 +94,9 @@ func (p *plan) begin(ctx context.Context, sh *shell.Shell, run RunNode) (report 
 		if err := p.account.run(func() error { return c.Check(time.Now()) }); err != nil {
 			return err
 		}
+		if err := p.markBackupDir(ctx); err != nil {
+			return err
+		}
 		link, err = p.firstRun(ctx, run, c)
 		return err
 	})

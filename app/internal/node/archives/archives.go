@@ -62,6 +62,7 @@ type Archives struct {
 	Locked *locked.Archive
 
 	takeover   *takeoverNode
+	deliveries lastDeliveries
 	wrongFiles *prometheus.GaugeVec
 	uncompared sync.Map // the set of feeds whose bucket has not answered a comparison since the start
 	stockDirs  sync.Map // by feed: the directories of its last Stock
@@ -138,7 +139,7 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 			return a.checkBucket(name, info, whatIf)
 		}
 		if o.Name == "dir" {
-			return a.checkNewDirectory(name, o.Value, whatIf)
+			return a.checkDirectory(o.Value, whatIf)
 		}
 	}
 	return nil

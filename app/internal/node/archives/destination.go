@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"io"
 	"iter"
 	"os"
@@ -15,7 +14,6 @@ import (
 	"parley/internal/base/symptom"
 	"parley/internal/storage/destination"
 	"parley/log/event"
-	"parley/projections/receipts"
 )
 
 // dirMode is the permissions of a new directory, as with compliance.OS.
@@ -23,30 +21,22 @@ const dirMode = 0o750
 
 // use returns the directory of a feed as a destination.
 func (a *Archives) use(feed, dir string) destination.Use {
-	lacks := func(ctx context.Context, moved bool) (string, error) { return a.lacks(ctx, dir, moved) }
-	hasOwnFile := func(ctx context.Context) (bool, error) { return a.hasOwnFile(ctx, dir) }
-	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode, Lacks: lacks,
-		HasOwnFile: hasOwnFile, IsArchive: true}
+	hasOwnFiles := func(ctx context.Context) (bool, error) { return a.hasLastDeliveries(ctx, dir) }
+	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode,
+		MayMark: hasOwnFiles, HasOwnFile: hasOwnFiles, IsArchive: true}
 }
 
-// hasOwnFile implements destination.Use.HasOwnFile. The content counts, because other pools use the same names.
-func (a *Archives) hasOwnFile(ctx context.Context, dir string) (found bool, err error) {
-	if err := a.Views.Receipts.WaitFor(ctx, a.Log.Head().Offset); err != nil {
-		return false, err
+// hasLastDeliveries reports whether feeds have delivered to a directory, and the last file of each is there. The
+// content counts, because other pools use the same names.
+func (a *Archives) hasLastDeliveries(ctx context.Context, dir string) (found bool, err error) {
+	for _, fd := range a.feedsIn(dir) {
+		last, err := a.lastDelivery(ctx, &fd, dir)
+		if err != nil || last != nil && !hasSum(filepath.Join(dir, last.name), last.sha256) {
+			return false, err
+		}
+		found = found || last != nil
 	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return false, destination.Explain(dir, err)
-	}
-	there := map[string]bool{}
-	for _, e := range entries {
-		there[e.Name()] = e.Type().IsRegular()
-	}
-	err = a.Views.Receipts.Rows.From(1, func(r *receipts.Row) bool {
-		found = r.Kind == event.KindFeedReceipt && there[r.Name] && hasSum(filepath.Join(dir, r.Name), r.SHA256)
-		return !found
-	})
-	return found, err
+	return found, nil
 }
 
 // hasSum reports whether a file can be read, and has a SHA-256.
@@ -61,52 +51,8 @@ func hasSum(name string, want []byte) bool {
 	return err == nil && bytes.Equal(sum.Sum(nil), want)
 }
 
-// lacks implements destination.Use.Lacks. The receipts of all feeds count, because feeds may share a directory.
-func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, error) {
-	if err := a.Views.Receipts.WaitFor(ctx, a.Log.Head().Offset); err != nil {
-		return "", err
-	}
-	var static []string
-	for _, c := range a.Config.Feeds {
-		if !moved && filepath.Clean(c.Dir) == filepath.Clean(dir) {
-			static = append(static, c.Name)
-		}
-	}
-	var only event.NodeID
-	if a.Config.Private(dir) {
-		only = a.Pool.Node()
-	}
-	r, err := compliance.Lacking(a.Views.Receipts.Rows, dir, static, only)
-	if err != nil || r == nil {
-		return "", err
-	}
-	if missing := (destination.Place{Dir: dir}).MissingMount(); missing != "" {
-		return missing, nil
-	}
-	why := fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed)
-	// This node has never seen the mark, so nothing shows that the node which has delivered is the one with the share.
-	for node := range a.Pool.State().Nodes() {
-		if node.Alive && node.ID != a.Pool.Node() && r.By == event.NodePrincipal(node.ID) {
-			why += fmt.Sprintf(". So the nodes have different directories, and %s may be writing to its own disk: "+
-				"compare their mounts", node.ID)
-		}
-	}
-	return why, nil
-}
-
-// checkNewDirectory is Check for the directory of a feed with valid options.
-func (a *Archives) checkNewDirectory(feed, dir string, whatIf bool) error {
-	if err := a.checkDirectory(dir, whatIf); err != nil || whatIf || !a.needsMark(feed, dir) {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), claimWithin)
-	defer cancel()
-	use := a.use("", dir)
-	use.Purpose = "" // the feed does not have the directory yet
-	return a.Destinations.Prepare(ctx, use)
-}
-
-// checkDirectory returns why this node could not deliver to a directory.
+// checkDirectory is Check for the directory of a feed with valid options. The call is the order to mark a directory
+// that no feed has, or has delivered to. Any other one without a mark may be the mount point of a missing share.
 func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 	if err := compliance.Look(dir); err != nil {
 		return destination.Explain(dir, err)
@@ -115,26 +61,36 @@ func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 	defer cancel()
 	use := a.use("", dir)
 	use.Purpose = "" // the feed does not have the directory yet
+	use.MayMark = func(ctx context.Context) (bool, error) {
+		if err := a.followReceipts(ctx); err != nil {
+			return false, err
+		}
+		if len(a.feedsIn(dir)) == 0 && !a.deliveries.wentTo(dir) {
+			return true, nil
+		}
+		return a.hasLastDeliveries(ctx, dir)
+	}
 	if err := a.Destinations.CheckMark(ctx, use); err != nil || whatIf {
 		return err
 	}
-	// The owner of the feed makes the mark. If it writes to another disk, the nodes that have the share miss the mark.
-	return destination.Explain(dir, compliance.Probe(compliance.OS{}, dir, a.Pool.Node()))
+	if err := compliance.Probe(compliance.OS{}, dir, a.Pool.Node()); err != nil {
+		return destination.Explain(dir, err)
+	}
+	return a.Destinations.EnsureMark(ctx, use)
 }
 
-// lookAtDirectory returns why a feed cannot use its present directory on this node. The owner marks it.
+// lookAtDirectory returns why a feed cannot use its present directory on this node. The owner updates the mark.
 func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error {
-	fd, _ := a.Pool.State().Feed(feed)
-	if fd.Paused || fd.Removed { // its directory may be read-only on purpose
+	switch fd, _ := a.Pool.State().Feed(feed); {
+	case fd.Paused || fd.Removed: // its directory may be read-only on purpose
 		return a.Destinations.CheckMark(ctx, a.use(feed, dir))
+	case fd.Owner == a.Pool.Node():
+		return a.prepareDirectory(ctx, feed, dir)
 	}
-	if fd.Owner != a.Pool.Node() {
-		return a.Destinations.Check(ctx, a.use(feed, dir))
-	}
-	if err := a.checkNotStale(ctx, dir); err != nil {
+	if err := a.Destinations.Check(ctx, a.use(feed, dir)); err != nil {
 		return err
 	}
-	return a.Destinations.Prepare(ctx, a.use(feed, dir))
+	return a.checkNotStale(ctx, feed, dir) // before the feed needs this node
 }
 
 // deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
@@ -163,18 +119,19 @@ type markedDirectory struct {
 func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
 	use := m.archives.use(cut.Feed, m.dir)
-	if err := m.archives.checkNotStale(ctx, m.dir); err != nil {
-		return compliance.Receipt{}, err
-	}
-	if err := m.archives.Destinations.Prepare(ctx, use); err != nil && !destination.IsUnwritable(err) {
+	if err := m.archives.prepareDirectory(ctx, cut.Feed, m.dir); err != nil && !destination.IsUnwritable(err) {
 		return compliance.Receipt{}, err
 	}
 	receipt, err := m.Adapter.Deliver(ctx, cut, run)
 	if gone := m.archives.Destinations.CheckMark(ctx, use); gone != nil { // another share may be mounted by now
 		return compliance.Receipt{}, gone
 	}
-	if stale := m.archives.checkNotStale(ctx, m.dir); stale != nil {
+	if stale := m.archives.checkNotStale(ctx, cut.Feed, m.dir); stale != nil {
 		return compliance.Receipt{}, stale
+	}
+	// Another feed may have overwritten the update of the mark, which alone counts once a collector takes the file.
+	if err == nil && hasFile(m.dir, receipt.Name) {
+		_ = m.archives.prepareDirectory(ctx, cut.Feed, m.dir) // the file is delivered all the same
 	}
 	err = destination.Explain(m.dir, err)
 	if tagged := use.Tag(err); symptom.Of(tagged).Storage != "" { // other errors need not be about the directory

@@ -3,11 +3,9 @@ package archives
 import (
 	"context"
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"io/fs"
 	"net"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -158,106 +156,26 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 		}
 		return takeover.Unreachable, err
 	}
-	reach, err := a.identifyDirectory(ctx, fd, dir)
+	mark, err := a.Destinations.OwnMark(ctx, dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the guard has found the files of a release without marks
+		return takeover.Unreachable, err
+	}
+	isCurrent, err := a.showsLastDelivery(ctx, fd, dir, mark)
+	reach := takeover.Same
 	switch {
-	case reach == takeover.Unreachable:
-		return reach, err
-	case reach != takeover.Different:
+	case err != nil:
+		return takeover.Unreachable, err
+	case !isCurrent && !mark.IsNew():
+		return takeover.Different, &destination.StaleError{Place: destination.Place{Dir: dir}}
 	case a.Config.Private(dir):
 		reach = takeover.Unprovable
-	case isRestored(a.Pool.State(), fd): // the machines and the directory are those that the operator has chosen
-		reach = takeover.Vouched
-	default:
-		return reach, fmt.Errorf("%w. Mount the feed's share there. If each node has its own directory, or this is "+
-			"the right one, run `parley destination mark %s` on that machine. %s", err, dir, destination.SplitsArchive)
+	case !isCurrent:
+		reach = takeover.Chosen
 	}
-	err = a.Destinations.ProveWritable(ctx, dir)
-	if err != nil && (reach == takeover.Same || !errors.Is(err, fs.ErrNotExist)) { // a new one need not exist yet
+	if err := a.Destinations.ProveWritable(ctx, dir); err != nil {
 		return takeover.Unreachable, err
 	}
 	return reach, nil
-}
-
-// isRestored reports whether a feed has not delivered the event of the pool's last restore or recovery yet.
-func isRestored(state *chat.State, fd *chat.Feed) bool { return fd.Receipt < state.TimelineOffset() }
-
-// identifyDirectory finds out whether a directory of this pool is the one to which a feed has delivered.
-func (a *Archives) identifyDirectory(ctx context.Context, fd *chat.Feed, dir string) (takeover.Reach, error) {
-	mark, err := a.Destinations.Provenance(ctx, dir)
-	found := directoryEvidence{dir: dir, mark: mark, unmarked: errors.Is(err, fs.ErrNotExist), receipt: fd.Receipt}
-	if err != nil && !found.unmarked {
-		return takeover.Unreachable, err
-	}
-	found.onNewShare = found.unmarked && fd.At == 0 && destination.Place{Dir: dir}.IsOnPlannedMount()
-	if !found.mark.Copy && !found.markIsCurrent() { // only then are the receipts worth reading
-		last, err := a.lastFileIn(ctx, fd, dir)
-		if err != nil {
-			return takeover.Unreachable, err
-		}
-		if last != nil {
-			found.lastFile, found.hasLastFile = last.Name, hasSum(filepath.Join(dir, last.Name), last.SHA256)
-		}
-	}
-	return found.judge()
-}
-
-// directoryEvidence is what a node has found in the directory of a feed.
-type directoryEvidence struct {
-	dir         string
-	receipt     event.Offset // up to which the feed has delivered
-	mark        destination.Provenance
-	unmarked    bool
-	onNewShare  bool   // the feed has delivered nothing, and the directory is on a mount that the machine names
-	lastFile    string // that the feed has delivered to a directory of this name; "": none
-	hasLastFile bool
-}
-
-// markIsCurrent reports whether the mark was written for the last delivery, or later.
-func (e *directoryEvidence) markIsCurrent() bool {
-	return e.mark.Elsewhere == "" && e.mark.Offset > uint64(e.receipt)
-}
-
-// judge accepts a directory that is no copy, and has a current mark or the last file. Either may be missing: other
-// programs collect files, and some WORM storage lets no mark change.
-func (e *directoryEvidence) judge() (takeover.Reach, error) {
-	switch {
-	case e.mark.Copy:
-		return takeover.Different, fmt.Errorf("%s is a copy of the feed's directory", e.dir)
-	case e.markIsCurrent() || e.hasLastFile || e.mark.ByHand && e.lastFile == "":
-		return takeover.Same, nil
-	case e.mark.ByHand || e.onNewShare:
-		return takeover.Vouched, nil
-	case e.unmarked:
-		return takeover.Different, fmt.Errorf("%s has no mark %s", e.dir, destination.MarkName)
-	case e.mark.Elsewhere != "":
-		return takeover.Different, fmt.Errorf("the mark of %s is that of %s", e.dir, e.mark.Elsewhere)
-	case e.lastFile == "":
-		return takeover.Same, nil
-	}
-	return takeover.Different, fmt.Errorf("%s has not received the feed's last delivery, %s", e.dir, e.lastFile)
-}
-
-// deliveredFile is the receipt of a file.
-type deliveredFile struct {
-	receipts.Row
-	cutAt event.Offset // of the event with which the delivery began
-}
-
-// lastFileIn returns the last file that a feed has delivered to a directory, or nil.
-func (a *Archives) lastFileIn(ctx context.Context, fd *chat.Feed, dir string) (last *deliveredFile, err error) {
-	usesDir := !fd.Configured() // the log does not say where a feed of the configuration file delivers
-	cutForDir, cutAt := false, event.Offset(0)
-	err = a.eachReceiptRow(ctx, fd.Name, func(r *receipts.Row) {
-		switch {
-		case r.Kind == event.KindFeedSet:
-			usesDir = filepath.Clean(r.Name) == filepath.Clean(dir)
-		case r.Kind == event.KindFeedCut:
-			cutForDir, cutAt = usesDir, r.Offset
-		case r.Kind == event.KindFeedReceipt && r.Name != "" && usesDir && cutForDir:
-			last = &deliveredFile{*r, cutAt}
-		}
-	})
-	return last, err
 }
 
 func (a *Archives) eachReceiptRow(ctx context.Context, feed string, visit func(*receipts.Row)) error {
@@ -270,29 +188,4 @@ func (a *Archives) eachReceiptRow(ctx context.Context, feed string, visit func(*
 		}
 		return true
 	})
-}
-
-// needsMark reports whether an administrator gives a feed a new directory that its owner will not mark, because
-// it is lost or hangs. Without a mark, no node could take the feed over.
-func (a *Archives) needsMark(feed, dir string) bool {
-	state := a.Pool.State()
-	fd, _ := state.Feed(feed)
-	if fd.Paused && isRestored(state, &fd) { // the directory may be that of the original pool
-		return false
-	}
-	if fd.Owner == "" || filepath.Clean(directoryOf(&fd.Info)) == filepath.Clean(dir) {
-		return false
-	}
-	owner, _ := state.Node(fd.Owner)
-	return !owner.Alive || a.takeover.noticeOf(fd.Owner, feed).Offer == takeover.Hung
-}
-
-// noticeOf is Told for any node, including this one.
-func (n *takeoverNode) noticeOf(node event.NodeID, feed string) takeover.Notice {
-	if node != n.Pool.Node() {
-		return n.Told(string(node), feed)
-	}
-	n.noticesMu.Lock()
-	defer n.noticesMu.Unlock()
-	return n.notices[feed]
 }

@@ -107,21 +107,19 @@ func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivew
 	return w.files.Look(ctx, w.watchSettings(w.feed, dir), min(head.At, w.Now())) // the log time may be ahead
 }
 
-// guardDirectory returns an error if the present directory is not the feed's archive. An unwritable one is only noted.
+// guardDirectory returns an error if the present directory has no mark of this pool. An old copy, or an unwritable
+// directory, is only noted, and its files are checked.
 func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
-	// For a directory without a mark, the guard goes through all receipts.
 	if dir == w.guardedDir && time.Now().Before(w.nextGuard) {
 		return nil
 	}
 	w.unfit = nil
 	if dir != "" {
-		if err := w.lookAtDirectory(ctx, w.feed, dir); destination.IsUnwritable(err) {
-			w.unfit = err
-		} else if err != nil {
+		err := w.lookAtDirectory(ctx, w.feed, dir)
+		if err != nil && !destination.IsUnwritable(err) && !errors.As(err, new(*destination.StaleError)) {
 			return err
-		} else {
-			w.unfit = w.checkNoStaleCopy(ctx, dir)
 		}
+		w.unfit = err
 	}
 	offDataDisk := ""
 	if dir != "" && w.unfit == nil && !(destination.Place{Dir: dir}).SharesDiskWith(w.Config.Data) {
@@ -130,27 +128,6 @@ func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
 	w.report(w.feed, func(r *feedReport) { r.offDataDisk = offDataDisk })
 	w.guardedDir, w.nextGuard = dir, time.Now().Add(min(w.files.Rest(), watchAtLeast))
 	return nil
-}
-
-// checkNoStaleCopy reveals a copy in place of the share before the feed needs this node.
-func (w *directoryWatch) checkNoStaleCopy(ctx context.Context, dir string) error {
-	state := w.Pool.State()
-	fd, _ := state.Feed(w.feed)
-	if fd.Paused || fd.Removed || fd.Owner == w.Pool.Node() || w.acceptsAnyCopy(state, &fd, dir) {
-		return nil
-	}
-	mark, _ := w.Destinations.Provenance(ctx, dir) // lookAtDirectory has judged a mark that cannot be read
-	return staleCopyError(directoryEvidence{dir: dir, mark: mark, receipt: fd.Receipt})
-}
-
-// staleCopyError accepts a mark that follows the deliveries, because some shares make every file look like a copy.
-func staleCopyError(e directoryEvidence) error {
-	if !e.mark.Copy || e.mark.Offset >= uint64(e.receipt) {
-		return nil
-	}
-	return destination.Place{Dir: e.dir}.Tag(fmt.Errorf("%s is an outdated copy of the feed's directory, so this node "+
-		"cannot take the feed over. Mount the feed's share there. If each node has its own directory, run "+
-		"`parley destination mark %[1]s` on this machine", e.dir))
 }
 
 func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -361,8 +362,9 @@ func (s *scene) poolWithBucket() {
 		return fmt.Sprintf("%s\nfiles: {s3: {endpoint: %q, bucket: %s, access_key: key, secret_key_file: %q}}",
 			backupSetting(dir), endpoint.URL, s3test.Bucket, secret)
 	})
+	s.markBucket()
 	upload := s.uploader()
-	s.must(upload("first"))
+	s.must(s.pool.until(s.t.Context(), "the first upload", func() bool { return upload("first") == nil }))
 	s.green()
 	s.prepared = func() {
 		current.Store(empty)
@@ -443,7 +445,7 @@ func (s *scene) poolWithMailFeed() {
 
 // forgetFeed lets the nodes run a feed from their configuration files, and then starts them without it.
 func (s *scene) forgetFeed() {
-	s.must(os.Mkdir(s.archives(), 0o700))
+	s.parley("destination", "mark", s.archives())
 	restartAll := func(edit func(config string) string) {
 		s.signal(syscall.SIGKILL, s.pool.nodes...)
 		for _, id := range s.pool.nodes {
@@ -480,4 +482,15 @@ func (s *scene) restore() {
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()
+}
+
+// markBucket runs the command that the warning about a new bucket of shared files names.
+func (s *scene) markBucket() {
+	command := regexp.MustCompile("`parley destination mark (s3://[^`]+)`")
+	var found []string
+	s.must(s.pool.until(s.t.Context(), "a warning names the command", func() bool {
+		found = command.FindStringSubmatch(s.findings(s.pool.nodes[0]))
+		return found != nil
+	}))
+	s.parley("destination", "mark", found[1])
 }

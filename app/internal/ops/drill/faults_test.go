@@ -23,6 +23,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/internal/testutil/binaries"
 	"parley/log/event"
 )
@@ -549,7 +550,7 @@ func (s *scene) open(with SandboxOptions, settings func(dir string) string) {
 			s.must(appendTo(filepath.Join(dir, n.ID, pooldir.ConfigFile), settings(filepath.Dir(dir))))
 		}
 		s.must(os.WriteFile(passphraseFile(filepath.Dir(dir)), []byte("only for this test\n"), 0o600))
-		return pool, os.Mkdir(backupShare(filepath.Dir(dir)), 0o700)
+		return pool, destination.Place{Dir: backupShare(filepath.Dir(dir))}.Mark(s.t.Context(), 0o700)
 	}
 	box, err := OpenSandbox(with)
 	s.must(err)

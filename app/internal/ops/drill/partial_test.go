@@ -120,7 +120,7 @@ func (s *scene) consoleFindings(asked event.NodeID) (findings []adminapi.Finding
 
 // oneThingToDo returns an error unless the first problem has a text, and all other problems are its consequences.
 func oneThingToDo(findings []adminapi.Finding, says string) error {
-	problems := slices.DeleteFunc(slices.Clone(findings), func(x adminapi.Finding) bool { return x.OK || x.Skipped })
+	problems := slices.DeleteFunc(slices.Clone(findings), func(x adminapi.Finding) bool { return !isToDo(x) })
 	if len(problems) == 0 || !strings.Contains(problems[0].Text, says) {
 		return fmt.Errorf("the first finding does not say %q:\n%s", says, toDo(findings))
 	}

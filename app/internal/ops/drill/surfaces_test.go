@@ -214,11 +214,16 @@ func (s *scene) statusShows(asked, at event.NodeID, says string) (string, error)
 func toDo(findings []adminapi.Finding) string {
 	var lines strings.Builder
 	for _, x := range findings {
-		if !x.OK && !x.Skipped {
+		if isToDo(x) {
 			fmt.Fprintf(&lines, "%s %s: %s\n", x.Check, x.Nodes, x.Text)
 		}
 	}
 	return lines.String()
+}
+
+// isToDo skips that a sandbox has its backups on the disk of its data.
+func isToDo(x adminapi.Finding) bool {
+	return !x.OK && !x.Skipped && !strings.Contains(x.Text, "is on the same disk as the data")
 }
 
 func (s *scene) doctorShows(asked event.NodeID, says string) (string, error) {
