@@ -253,7 +253,10 @@ func (a *API) row(s *chat.State, r *adminapi.ImportRow) (chat.ImportRow, error) 
 	}
 	if r.Password != nil {
 		var err error
-		if out.Secret, err = a.core.Env.Secret(s, u, *r.Password); err != nil {
+		names := event.UserInfo{
+			DisplayName: out.DisplayName, Email: out.Email, GivenName: out.GivenName, Surname: out.Surname,
+		}
+		if out.Secret, err = a.core.Env.Secret(s, u, &names, *r.Password); err != nil {
 			return out, err
 		}
 	}

@@ -7267,7 +7267,7 @@ components:
         name:
           type: string
         password:
-          description: 1 to 1024 bytes; only its hash is kept
+          description: 8 characters or more, and no name or common password
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'

@@ -11,7 +11,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 )
 
@@ -68,7 +67,7 @@ type UserChange struct {
 	DisplayName          *string `json:"display_name,omitempty"`
 	Email                *string `json:"email,omitempty"`
 	EnablePersistentChat *bool   `json:"enable_persistent_chat,omitempty"`
-	Password             *string `json:"password,omitempty" doc:"1 to 1024 bytes; only its hash is kept"`
+	Password             *string `json:"password,omitempty" doc:"8 characters or more, and no name or common password"`
 	Name                 *string `json:"name,omitempty"`
 	GivenName            *string `json:"given_name,omitempty"`
 	Surname              *string `json:"surname,omitempty"`
@@ -81,9 +80,6 @@ type UserChange struct {
 
 	GuestUntil *string `json:"guest_until,omitempty" doc:"only for a guest: the time at which the access ends"`
 }
-
-// MaxPassword is the maximum length of a password in bytes.
-const MaxPassword = 1024
 
 // Users is a type of object.
 func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
@@ -279,21 +275,6 @@ func matchUserIDs(s *chat.State, q url.Values) (out []string, err error) {
 	return out, nil
 }
 
-// Secret returns the secret that the pool stores for a password, or an error if no client can send the password.
-func (e *Env) Secret(s *chat.State, u event.Principal, password string) (event.Secret, error) {
-	if n := len(password); n == 0 || n > MaxPassword {
-		return event.Secret{}, chat.Refuse(chat.CodeInvalid, "the password of %s has %d bytes; it must have 1 to %d", u, n, MaxPassword).About(u)
-	}
-	if err := passwords.Check(password); err != nil {
-		return event.Secret{}, chat.Refuse(chat.CodeInvalid, "the password cannot be used: %v", err).About(u)
-	}
-	if err := e.Vault.CheckSealing(); err != nil {
-		return event.Secret{}, chat.Refuse(chat.CodeConflict, "%v", err)
-	}
-	account, _ := s.User(u)
-	return e.Vault.SecretUnlessSame(&account.Secret, u, s.Domain(), password, e.DigestMD5), nil
-}
-
 // account applies a change to the fields of an account.
 func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.UserInfo) (event.UserInfo, event.Secret, error) {
 	Set(&i.DisplayName, c.DisplayName)
@@ -316,6 +297,6 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	if c.Password == nil {
 		return i, event.Secret{}, nil
 	}
-	secret, err := e.Secret(s, u, *c.Password)
+	secret, err := e.Secret(s, u, &i, *c.Password)
 	return i, secret, InField("password", err)
 }

@@ -374,7 +374,7 @@ const accounts = resource(
       ...names,
       password: {
         kind: "password",
-        help: "Or leave it empty, and hand them a link with which they choose one.",
+        help: "At least 8 characters. Or leave it empty, and hand them a link with which they choose one.",
         more: true,
       },
       address: null,

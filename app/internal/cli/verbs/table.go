@@ -416,7 +416,7 @@ func directory() []Verb {
 			{Name: "enable-persistent-chat", Kind: Flag, Default: "true", Help: "allow this user to use chat rooms, unless a policy forbids it"},
 			{Name: "disabled", Field: "enable_persistent_chat", Kind: Flag, Inverse: true,
 				Help: "disable the account; the opposite of --enable-persistent-chat"},
-			{Name: "password", Kind: Password, Help: "password, 1 to 1024 bytes"},
+			{Name: "password", Kind: Password, Help: "password of at least 8 characters"},
 			{Name: "common-name", Field: "name", Value: "NAME", Help: "name of the account in its organisational unit (the CN of its distinguished name)"}, {Name: "given-name", Value: "NAME", Help: "given name"},
 			{Name: "surname", Value: "NAME", Help: "surname"}, {Name: "company", Value: "NAME", Help: "company"}, unit("account"), asObject,
 		},

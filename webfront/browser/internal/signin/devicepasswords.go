@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -48,7 +47,7 @@ func (s *Service) IssueDevicePassword(c *FactorRequest) error {
 		Password:      strings.ToLower(rand.Text()[:devicePasswordLength]),
 		NeedsProvider: c.SignedIn.Door == event.DoorProvider,
 	}
-	secret, err := (&objects.Env{Vault: s.cfg.Vault, DigestMD5: s.cfg.DigestMD5}).Secret(st, user, issued.Password)
+	secret, err := s.newSecret(st, user, issued.Password)
 	if err != nil {
 		return err
 	}

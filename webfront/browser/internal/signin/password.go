@@ -276,10 +276,7 @@ func (s *Service) SetPassword(
 	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
 ) error {
 	account, _ := st.User(user)
-	if err := checkNewPassword(password, user, &account.Info); err != nil {
-		return err
-	}
-	secret, err := (&objects.Env{Vault: s.cfg.Vault, DigestMD5: s.cfg.DigestMD5}).Secret(st, user, password)
+	secret, err := s.newSecret(st, user, password)
 	if err != nil {
 		return err
 	}
@@ -288,6 +285,12 @@ func (s *Service) SetPassword(
 		return err
 	}
 	return s.start(w, r, s.cfg.Pool.State(), user, &chat.SignIn{Door: event.DoorPage})
+}
+
+// newSecret checks a new password of an existing account, and returns what the pool stores for it.
+func (s *Service) newSecret(st *chat.State, user event.Principal, password string) (event.Secret, error) {
+	env := objects.Env{Vault: s.cfg.Vault, DigestMD5: s.cfg.DigestMD5}
+	return env.Secret(st, user, new(event.UserInfo), password)
 }
 
 // ConfirmPassword checks the password that the pool has for a user who has signed in. A wrong one counts as a guess.

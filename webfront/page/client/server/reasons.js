@@ -69,7 +69,7 @@ const known = () => {
       say("Sign in with single sign-on to set up your first second factor."),
     "this password is too common: choose another one":
       say("This password is too common. Choose another one, such as several unrelated words."),
-    "this password is your name or address: choose another one":
+    "this password is the user's name or address: choose another one":
       say("Your name or address is too easy to guess. Choose another password."),
     "this link has been used or has expired":
       say("This link has been used or has expired. Ask an administrator for a new one."),
