@@ -1268,6 +1268,12 @@ func (s *State) Chain() event.Chain {
 	return s.state.Chain()
 }
 
+// CheckBotToken refuses a bot's token while a policy forbids its account to chat, and as CheckTokenIssuer does. Other
+// sign-ins pass.
+func (s *State) CheckBotToken(in *SignedIn) error {
+	return s.state.CheckBotToken(in)
+}
+
 // CheckFirstFactor refuses a sign-in that may not enrol its user's first factor. Whoever meets the pool's requirement
 // through single sign-on never enrols, so their password would otherwise be enough for their role for ever.
 func (s *State) CheckFirstFactor(in *SignedIn) error {
@@ -1455,6 +1461,11 @@ func (s *State) Enabled(p event.Principal) bool {
 // has checked the user's credentials. Once true, it stays true.
 func (s *State) Ended(user event.Principal, proven event.Offset) bool {
 	return s.state.Ended(user, proven)
+}
+
+// EndedSince returns the users whose access has ended after an offset.
+func (s *State) EndedSince(offset event.Offset) iter.Seq[event.Principal] {
+	return s.state.EndedSince(offset)
 }
 
 // Endpoint returns another SIP address of the pool.

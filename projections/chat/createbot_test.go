@@ -142,6 +142,49 @@ func TestBotTokenIsSuspendedWhileItsIssuerIsOnASide(t *testing.T) {
 	wantWorks("after the removal of an issuer on no side", "news", true)
 }
 
+func TestLiftedBanBringsBotsBack(t *testing.T) {
+	ban := &GrantPolicy{Scope: "user:off", Users: []event.Principal{user("build")}}
+	lift := &GrantPolicy{Users: ban.Users}
+	bot := event.UserInfo{DisplayName: "build", Bot: true}
+	disable := &ChangeUser{User: user("build"), Info: bot}
+	bot.Enabled = true
+	for name, c := range map[string]struct {
+		meanwhile []Command
+		returns   bool
+	}{
+		"only banned":          {returns: true},
+		"disabled meanwhile":   {meanwhile: []Command{disable, &ChangeUser{User: user("build"), Info: bot}}},
+		"signed out meanwhile": {meanwhile: []Command{&SignOut{User: user("build")}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newOffice(t)
+			o.must(admin, newBot("build", o.desk))
+			o.must(admin, &SetPolicy{Scope: ban.Scope, Create: true})
+			token := slices.Collect(o.s.SignIns(user("build")))[0]
+			origin := as("build")
+			origin.Endpoint, origin.Proven = token.Endpoint, token.Offset
+			works := func() bool {
+				stored, exists := o.loaded().SignIn(token.User, token.SignIn)
+				_, _, err := o.do(origin, &Join{Rooms: []event.RoomID{o.desk}})
+				if works := exists && o.s.CredentialWorks(&stored, o.now); works != (err == nil) {
+					t.Errorf("the token works: %t, and its command gets %v", works, err)
+				}
+				return err == nil
+			}
+			o.must(admin, ban)
+			if works() {
+				t.Error("the token works during the ban")
+			}
+			for _, command := range append(c.meanwhile, lift) {
+				o.must(admin, command)
+			}
+			if works() != c.returns {
+				t.Errorf("the token works after the ban: %t", !c.returns)
+			}
+		})
+	}
+}
+
 func TestBotCannotImitateAPerson(t *testing.T) {
 	o := newOffice(t)
 	o.must(admin, &ChangeUser{User: user("ann"), Info: event.UserInfo{DisplayName: "Ann Lee", Enabled: true}})

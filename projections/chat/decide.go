@@ -152,7 +152,8 @@ func decideInTime(s *state.State, r Request, env Env) (Decision, error) {
 // Rule I1: Requests of an [ended sign-in or token](../administer/sign-in.md#when-credentials-end) are refused, even if
 // they were already under way. Only leaving a room still works.
 func stillProven(s *state.State, r *Request) error {
-	if _, leaves := r.Command.(*Part); !leaves && r.Proven != 0 && s.Ended(r.By, r.Proven) {
+	_, leaves := r.Command.(*Part)
+	if !leaves && r.Proven != 0 && s.Ended(r.By, r.Proven) && !s.TokenOutlastedBan(r.By, r.Endpoint) {
 		return Refuse(CodeForbidden, "the sign-in of %s has ended: sign in again", r.By.Address()).Breaks(RuleEnded, r.By)
 	}
 	return nil

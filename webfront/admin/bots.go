@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
@@ -48,7 +49,7 @@ func (a *API) bots(w http.ResponseWriter, r *http.Request) error {
 			PasswordSet: !directory.NoSecret(&u.Secret),
 		}
 		if token, found := newestBotToken(s, u.URI); found {
-			bot.Kind, bot.Since, bot.IssuedBy = "bot", token.Since.String(), a.core.IssuerOf(s, &token)
+			bot.Kind, bot.Since, bot.IssuedBy = "bot", token.Since.String(), issuers.OfBotToken(a.Log, s, &token)
 			if !token.ForAllRooms() {
 				bot.Kind = "webhook"
 				bot.Room, _ = core.ViewerOf(r).Reference(s, token.ForRoom)

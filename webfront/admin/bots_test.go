@@ -55,30 +55,70 @@ func TestRefusedBotChangesNothing(t *testing.T) {
 	}
 }
 
-func TestPreviewNamesTheBotTokensThatEndOrOutlastTheirIssuer(t *testing.T) {
+// newIssuerFixture has Robert, who has issued an admin token for a script and the tokens of two bots under his former
+// address. The webhook "prices" has been renamed too. Somebody else has issued the webhook "alerts".
+func newIssuerFixture(t *testing.T) *fixture {
 	f := newBotFixture(t)
-	want[adminapi.Admin](f, 200, "PATCH", "/admins/sip:bob@contoso.test", `{"roles":{"add":["user-administrator"]}}`)
+	want[adminapi.Admin](f, 200, "PATCH", "/admins/sip:bob@contoso.test", `{"roles":{"add":["administrator"]}}`)
 	const secret = "a token of Bob's that is long enough"
 	f.do("POST", "/admin-tokens", `{"admin":"sip:bob@contoso.test","sha256":"`+hashOf(secret)+`"}`)
 	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"reader"}`, "Authorization", "Bearer "+secret)
 	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"alerts","room":"Lobby","webhook":true}`)
-	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"prices","room":"Lobby","webhook":true}`)
-	want[adminapi.BotSecret](f, 200, "POST", "/bots/prices/token", `{}`, "Authorization", "Bearer "+secret)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots", `{"name":"rates","room":"Lobby","webhook":true}`)
+	want[adminapi.BotSecret](f, 200, "POST", "/bots/rates/token", `{}`, "Authorization", "Bearer "+secret)
+	want[objects.User](f, 200, "PATCH", "/users/rates", `{"address":"prices"}`)
+	f.do("POST", "/admin-tokens", `{"admin":"script","roles":["operator"],"sha256":"`+hashOf("a script's")+`"}`,
+		"Authorization", "Bearer "+secret)
 	want[objects.User](f, 200, "PATCH", "/users/bob", `{"address":"robert"}`)
+	f.do("POST", "/policies", `{"identity":"off","enable_persistent_chat":false}`)
+	return f
+}
+
+func TestBotsNameTheIssuerOfTheirToken(t *testing.T) {
+	f := newIssuerFixture(t)
 	for _, bot := range want[[]adminapi.Bot](f, 200, "GET", "/bots", "") {
 		if (bot.IssuedBy == "sip:robert@contoso.test") != (bot.Name != "alerts") {
 			t.Errorf("%s has the issuer %q", bot.Name, bot.IssuedBy)
 		}
 	}
-	for user, effect := range map[string]string{
-		"robert": `can still use them: "prices@contoso.test", "reader@contoso.test".`,
-		"alerts": `revokes the bot tokens and webhook URLs of "alerts@contoso.test";`,
-		"carol":  "",
+}
+
+func TestShuttingSomebodyOutListsTheTokensThatTheyIssued(t *testing.T) {
+	for request, lists := range map[string]bool{
+		`PATCH /users/robert {"enable_persistent_chat":false}`:                 true,
+		`PATCH /users/robert {"enable_persistent_chat":false,"address":"rob"}`: true,
+		`DELETE /users/robert `: true,
+		`POST /policies/grant {"users":["robert"],"policy":"off"}`:                             true,
+		`POST /directory/import {"rows":[{"kind":"user","address":"robert","enabled":false}]}`: true,
+		`POST /directory/import {"rows":[{"kind":"user","address":"robert","remove":true}]}`:   true,
+
+		`PATCH /users/robert {"address":"rob"}`:               false,
+		`PATCH /users/robert {"password":"correct horse"}`:    false,
+		`PATCH /users/carol {"enable_persistent_chat":false}`: false,
 	} {
-		preview := f.do("PATCH", "/users/"+user+"?what_if=true", `{"enable_persistent_chat":false}`)
-		warnings := strings.Join(preview.Header().Values(adminapi.WarningHeader), "\n")
-		if !strings.Contains(warnings, effect) || strings.Contains(warnings, "bot") != (effect != "") {
-			t.Errorf("disabling %s warns %q, want %q", user, warnings, effect)
+		f, parts := newIssuerFixture(t), strings.SplitN(request, " ", 3)
+		for _, query := range []string{"?what_if=true", "?force=true"} {
+			answer := f.do(parts[0], parts[1]+query, parts[2])
+			said := strings.Join(answer.Header().Values(adminapi.WarningHeader), "\n") +
+				strings.ReplaceAll(answer.Body.String(), `\"`, `"`)
+			hasBots := strings.Contains(said, `can still use them: "prices@contoso.test", "reader@contoso.test".`)
+			hasScript := strings.Contains(said, `of "admin:script". Revoke`)
+			if answer.Code != 200 || hasBots != lists || hasScript != lists {
+				t.Errorf("%s, with %s: %d %s", request, query, answer.Code, said)
+			}
+		}
+	}
+}
+
+func TestPreviewSaysWhetherBotTokensComeBack(t *testing.T) {
+	f := newIssuerFixture(t)
+	for effect, request := range map[string][3]string{
+		"revokes":  {"PATCH", "/users/alerts", `{"enable_persistent_chat":false}`},
+		"suspends": {"POST", "/policies/grant", `{"users":["alerts"],"policy":"off"}`},
+	} {
+		warnings := f.do(request[0], request[1]+"?what_if=true", request[2]).Header().Values(adminapi.WarningHeader)
+		if len(warnings) != 1 || !strings.Contains(warnings[0], effect+` the bot tokens and webhook URLs of "alerts@`) {
+			t.Errorf("%s warns %q, want that it %s the token", request, warnings, effect)
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/internal/export/exportformat"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
 	"parley/internal/views/auditindex"
@@ -336,6 +337,9 @@ func (a *API) importRows(
 	}
 	if duplicates := whois.Warnings(whois.NewDuplicates(s, scratch)); len(duplicates) > 0 {
 		out.Duplicates = &duplicates
+	}
+	if tokens := issuers.OutlastingTokens(a.Log, s, scratch); len(tokens) > 0 {
+		out.Tokens = &tokens
 	}
 	warnings, refusal := chat.JudgeImport(&o, s, scratch, a.Now())
 	if len(warnings) > 0 {

@@ -13,6 +13,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/base/panics"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -305,7 +306,8 @@ func (a *API) botTokens(w http.ResponseWriter, r *http.Request) error {
 		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
 		if !x.Expired(now) && objects.HasWords(filter, string(x.User)+"\n"+room) {
 			out = append(out, adminapi.BotToken{User: x.User, ID: string(x.SignIn), Room: room, RoomID: roomID,
-				Since: x.Since.String(), Address: x.Address, Client: x.Client, IssuedBy: a.core.IssuerOf(s, &x)})
+				Since: x.Since.String(), Address: x.Address, Client: x.Client,
+				IssuedBy: issuers.OfBotToken(a.Log, s, &x)})
 		}
 	}
 	from, to, err := core.PageOf(w, r, len(out))

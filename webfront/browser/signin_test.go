@@ -104,6 +104,7 @@ func houseOfVersion02(t *testing.T) (*house, *tab, *bot) {
 }
 
 // Cookies, tokens, streams and sessions end together and for good, whether they are stored as version 0.2 did or not.
+// Only a policy merely suspends a token.
 func TestEndedStaysEnded(t *testing.T) {
 	newest := func(t *testing.T) (*house, *tab, *bot) {
 		h := newHouse(t)
@@ -134,7 +135,11 @@ func TestEndedStaysEnded(t *testing.T) {
 				}
 				way.undo(t, h)
 				page.ask("GET", "/me", nil, nil, 401)
-				program.expect(program.do("POST", "/messages", "x"), 401)
+				if isSuspension := name == "a policy" && format == "newest"; isSuspension {
+					program.expect(program.do("GET", "/pins", ""), 200)
+				} else {
+					program.expect(program.do("POST", "/messages", "x"), 401)
+				}
 				bob.ask("GET", "/me", nil, nil, 200)
 				page.signIn("alice").ask("GET", "/me", nil, nil, 200)
 			})

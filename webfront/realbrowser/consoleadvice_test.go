@@ -124,7 +124,7 @@ func guestsWhoEndOrAreBanned(t *testing.T, p *place, b *browser) {
 	b.visit("#/policies/user:banned")
 	b.click(`//button[.="Grant to groups or units"]`)
 	b.enter(labelled("//dialog", "Groups"), "Feeds"+enterKey+enterKey)
-	b.find(`//dialog//p[contains(., "revokes the bot tokens and webhook URLs")][contains(., "prices@")]`)
+	b.find(`//dialog//p[contains(., "suspends the bot tokens and webhook URLs")][contains(., "prices@")]`)
 	b.expectReadable("ban-of-a-webhook")
 	b.answer("Cancel")
 }

@@ -253,6 +253,7 @@ func (a *app) sayImported(res exportformat.Result) error {
 		a.Warn(res.Coverage...)
 	}
 	a.Warn(res.Duplicates...)
+	a.Warn(res.Tokens...)
 	if a.JSON {
 		return a.Emit(res)
 	}

@@ -104,6 +104,7 @@ func (a *app) showRun(r *adminapi.DirectoryRun) {
 	a.Warn(r.Walls...)
 	a.Warn(r.Coverage...)
 	a.Warn(r.Duplicates...)
+	a.Warn(r.Tokens...)
 	a.Warn(r.UnavailableServers...)
 	a.Warn(r.KeptAccess...)
 	if r.FilterDoubt != "" {

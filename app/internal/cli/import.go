@@ -123,6 +123,9 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 	if res.Duplicates != nil {
 		d.a.Warn(*res.Duplicates...)
 	}
+	if res.Tokens != nil {
+		d.a.Warn(*res.Tokens...)
+	}
 	if res.Walls != nil {
 		d.a.Warn(*res.Walls...)
 	}

@@ -195,7 +195,7 @@ func (n *Node) openReaders() error {
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others,
 		Ask: n.nodes.Digest, Logger: n.logger, Busy: n.admission.Busy}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,
-		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
+		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Log: n.log, Logger: n.logger}
 	n.directories.Load(n.cfg.Data)
 	n.board = &delegation.Board{Node: n.id, Pool: n.members, Logger: n.logger}
 	return n.archives.Open(n.registry)

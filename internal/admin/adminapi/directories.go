@@ -57,6 +57,7 @@ type DirectoryImported struct {
 
 	Coverage   *[]string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 	Duplicates *[]string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
+	Tokens     *[]string `json:"tokens,omitempty" doc:"for people: the tokens that outlast the access of their issuers"`
 }
 
 // Directories reads the LDAP directories of the pool.
@@ -167,6 +168,7 @@ type DirectoryRun struct {
 
 	Coverage   []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 	Duplicates []string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
+	Tokens     []string `json:"tokens,omitempty" doc:"for people: the tokens that outlast the access of their issuers"`
 
 	Entries      DirectoryTotals   `json:"entries,omitzero" doc:"that the server has sent"`
 	Members      DirectoryTotals   `json:"members,omitzero" doc:"of the groups that the server has sent"`

@@ -24,6 +24,7 @@ type Result struct {
 
 	Coverage   []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 	Duplicates []string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
+	Tokens     []string `json:"tokens,omitempty" doc:"for people: the tokens that outlast the access of their issuers"`
 	Warnings   []string `json:"warnings,omitempty" doc:"for people: repeats the trailers Parley-Warning"`
 
 	ConvertedFrom string              `json:"converted_from,omitempty" doc:"the other product; absent for an export"`

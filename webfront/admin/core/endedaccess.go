@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/front/access/issuers"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -52,7 +53,12 @@ func ownersOfEndedTokens(before, after *chat.State) (owners []event.Principal) {
 
 // warnOfEndedAccess adds the endedAccess of a request that has changed something to its answer.
 func (a *Server) warnOfEndedAccess(ctx context.Context, w http.ResponseWriter, after *chat.State) {
-	if ask, _ := ctx.Value(AskedKey{}).(Asked); ask.start != nil {
-		AddLateWarnings(w, a.endedAccess(ask.start, after))
+	ask, _ := ctx.Value(AskedKey{}).(Asked)
+	if ask.start == nil {
+		return
+	}
+	AddLateWarnings(w, a.endedAccess(ask.start, after))
+	if !ask.Route.Lines { // imports and directory syncs have the tokens in their reports
+		AddLateWarnings(w, issuers.OutlastingTokens(a.Log, ask.start, after))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/dump"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/issuers"
 	"parley/internal/past/walls"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -42,12 +43,8 @@ func (a *Server) compareAccess(
 	out.Opening = apart.OpeningOf(before, after, viewer)
 	out.ShortLocks = shortLocks(before, after)
 	forGuests := apart.GuestWarnings(before, after, viewer)
-	var forBots []string
-	if out.Losing != nil {
-		forBots = a.botTokenEffects(before, after)
-	}
 	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks, forGuests,
-		a.endedAccess(before, after), forBots)
+		a.endedAccess(before, after), botTokenEffects(before, after), issuers.OutlastingTokens(a.Log, before, after))
 }
 
 // beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other

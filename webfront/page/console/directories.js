@@ -20,7 +20,7 @@ async function sync(d) {
   const foreseen = await run({}, true);
   const list = (/** @type {string[]} */ texts) =>
     el("ul", { class: "lines" }, ...texts.map((text) => el("li", {}, text)));
-  const warnings = [...(foreseen.walls ?? []), ...(foreseen.coverage ?? []), ...(foreseen.duplicates ?? [])];
+  const warnings = [foreseen.walls, foreseen.coverage, foreseen.duplicates, foreseen.tokens].flatMap((l) => l ?? []);
   const lists = [foreseen.questions, warnings, foreseen.changes].filter((texts) => texts?.length > 0);
   if (foreseen.questions?.length > 0 || warnings.length > 0 || foreseen.disabled + foreseen.left > 0) {
     const sum = `It disables ${count(foreseen.disabled, "account")} and ends ${count(foreseen.left, "membership")}.`;

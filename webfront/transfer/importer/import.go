@@ -15,6 +15,7 @@ import (
 
 	"parley/internal/base/panics"
 	"parley/internal/export/exportformat"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/access/whois"
 	"parley/internal/text/plain"
 	"parley/internal/views/auditindex"
@@ -117,6 +118,7 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 	last.noteOpenings(before, check.state)
 	last.res.Coverage = lowered
 	last.res.Duplicates = whois.Warnings(whois.NewDuplicates(before, check.state))
+	last.res.Tokens = issuers.OutlastingTokens(t.Log, before, check.state)
 	if t.Timeline != nil {
 		if err := last.compare(ctx, file, check.state); err != nil {
 			return last.res, fmt.Errorf("compare the pool with the file; repeat the import to try again: %w", err)

@@ -30,6 +30,7 @@ type change struct {
 	password string // while the change lasts; empty: the usual one
 
 	user *outcome
+	bots *outcome // with the user's tokens; nil: as the user
 	// An auditor need not be enabled for chat, so a token that is issued while the user is disabled gives content.
 	auditor *outcome // nil: what is sent depends on how far an erasure is
 }
@@ -82,14 +83,14 @@ func accessChanges() []change {
 		name: "policy",
 		do:   requests(`POST /policies/grant {"users":["{user}"],"policy":"off"}`),
 		undo: requests(`POST /policies/grant {"users":["{user}"],"policy":null}`),
-		user: lockedOut, auditor: signedOut,
+		user: lockedOut, bots: whileItLasts, auditor: signedOut,
 	}, {
 		name: "policy of a group",
 		prepare: requests(`PATCH /groups/{group} {"members":{"remove":["{user}"]}}`,
 			`POST /policies/grant {"groups":["{group}"],"policy":"off"}`),
 		do:   requests(`PATCH /groups/{group} {"members":{"add":["{user}"]}}`),
 		undo: requests(`POST /policies/grant {"groups":["{group}"],"policy":null}`),
-		user: lockedOut, auditor: signedOut,
+		user: lockedOut, bots: whileItLasts, auditor: signedOut,
 	}, {
 		name: "account removed",
 		do:   requests(`DELETE /users/{user}`),

@@ -18,11 +18,14 @@ type endpoint struct {
 }
 
 // userEndpoints returns the endpoints of chat clients, softphones, the web client and bots.
-func userEndpoints() []endpoint {
+func userEndpoints() []endpoint { return slices.Concat(clientEndpoints(), botEndpoints()) }
+
+// clientEndpoints returns those that people use.
+func clientEndpoints() []endpoint {
 	softphone := endpoint{"typed last", aMessage, func(c *clients) string {
 		return c.softphone.Type(c.roomAddress(), "last 20")
 	}}
-	return slices.Concat(chatEndpoints(), []endpoint{softphone}, webEndpoints(), botEndpoints())
+	return slices.Concat(chatEndpoints(), []endpoint{softphone}, webEndpoints())
 }
 
 func chatEndpoints() (all []endpoint) {

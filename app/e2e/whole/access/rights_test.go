@@ -46,7 +46,7 @@ func (f *fixture) testChange(t *testing.T, row int, c *change) {
 	old := s.connect("old", nodes[row%len(nodes)])
 	s.set("token", old.auditorToken)
 	withheld := map[push]bool{}
-	s.checkRound("before", withheld, expectation{old, granted, granted})
+	s.checkRound("before", withheld, expectation{old, granted, granted, granted})
 
 	for _, step := range []struct {
 		name     string
@@ -68,10 +68,11 @@ func (f *fixture) testChange(t *testing.T, row int, c *change) {
 			return grantedIf(step.allowed(o).newClients), grantedIf(step.allowed(o).oldClients)
 		}
 		newUser, oldUser := rights(c.user)
+		newBots, oldBots := rights(cmp.Or(c.bots, c.user))
 		newAuditor, oldAuditor := rights(c.auditor)
 		fresh := s.connectAs("new", s.name, step.password, nodes[(row+1)%len(nodes)])
 		s.checkRound(step.name, withheld,
-			expectation{fresh, newUser, newAuditor}, expectation{old, oldUser, oldAuditor})
+			expectation{fresh, newUser, newBots, newAuditor}, expectation{old, oldUser, oldBots, oldAuditor})
 		fresh.disconnect()
 	}
 	s.checkListOfReads()
@@ -96,12 +97,15 @@ func grantedIf(condition bool) right {
 // An expectation is a user's clients with the rights that they have now.
 type expectation struct {
 	*clients
-	asUser, asAuditor right
+	asUser, asBot, asAuditor right
 }
 
 func (e expectation) rightAt(route string) right {
 	if _, isAdmin := adminPath(route); isAdmin {
 		return e.asAuditor
+	}
+	if strings.Contains(route, pooltest.BotAPI) {
+		return e.asBot
 	}
 	return e.asUser
 }
@@ -134,7 +138,8 @@ func (s *scenario) checkRound(step string, withheld map[push]bool, expectations 
 				e.failAt(step, route, "the new message has not come")
 			}
 		}
-		e.checkEndpoints(step, e.asUser, userEndpoints())
+		e.checkEndpoints(step, e.asUser, clientEndpoints())
+		e.checkEndpoints(step, e.asBot, botEndpoints())
 		e.checkEndpoints(step, e.asAuditor, adminEndpoints())
 		s.checkImpostor(step)
 		e.checkPushes(step, withheld)

@@ -15,6 +15,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/dirimport"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/access/whois"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -56,6 +57,8 @@ type Options struct {
 	Pending Pending
 	// Viewer is who gets the report.
 	Viewer apart.Viewer
+	// Log has the issuers of older webhooks. It may be nil.
+	Log issuers.Log
 
 	limits limits // zero: the usual ones
 }
@@ -106,6 +109,7 @@ func (c *comparison) finishPlan() *Plan {
 	c.tellOfWalls()
 	c.Report.Coverage = coverageWarnings(c.before, c.after)
 	c.Report.Duplicates = whois.Warnings(whois.NewDuplicates(c.before, c.after))
+	c.Report.Tokens = issuers.OutlastingTokens(c.Log, c.before, c.after)
 	c.countEntries()
 	c.countMembers()
 	c.findIncompleteGroups()

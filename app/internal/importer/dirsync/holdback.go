@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/access/whois"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -99,6 +100,9 @@ func (h *holdback) plan() (*Plan, error) {
 	part.Report.Walls = h.wallsReport()
 	part.Report.Coverage = coverageWarnings(h.before, h.after)
 	part.Report.Duplicates = whois.Warnings(whois.NewDuplicates(h.before, h.after))
+	if len(part.Report.Tokens) == 0 { // those of the whole sync, unless the pool has refused it
+		part.Report.Tokens = issuers.OutlastingTokens(h.Log, h.before, h.after)
+	}
 	if len(part.Steps) > 0 {
 		part.Report.Meanwhile = &adminapi.DirectoryChanges{Changed: done.Changed, Created: done.Created,
 			Renamed: done.Renamed, Disabled: done.Disabled, Enabled: done.Enabled, Updated: done.Updated,

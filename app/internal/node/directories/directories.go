@@ -21,6 +21,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/issuers"
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -39,6 +40,7 @@ type Runner struct {
 	Pool      Pool
 	Self      chat.Origin // of scheduled runs
 	Vault     *passwords.Vault
+	Log       issuers.Log
 	Admission *admission.Queue // lets chat go first
 	Others    func() []adminapi.Member
 	Ask       func(context.Context, adminapi.Member) ([]adminapi.Directory, error)
@@ -259,7 +261,7 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 		homes := r.readHomeForests(ctx, name, list, paged)
 		homes.applyTo(list, r.Pool.State(), readAt)
 		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
-			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles)}
+			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles), Log: r.Log}
 		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)
 		refused, isRefused := errors.AsType[*dirsync.RefusedError](err)
 		if isRefused {

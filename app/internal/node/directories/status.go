@@ -61,6 +61,9 @@ func (r *Runner) note(name string, p *planned, err error) {
 		r.Logger.Warn("a directory sync may have given somebody a second account", "directory", name,
 			"duplicates", out.Duplicates)
 	}
+	if out.Offset != 0 && len(out.Tokens) > 0 {
+		r.Logger.Warn("a directory sync shuts out the issuer of tokens", "directory", name, "tokens", out.Tokens)
+	}
 	switch {
 	case now.LastError != "" && now.LastError != before.LastError:
 		r.Logger.Warn("a directory sync has failed or stopped", "directory", name, "error", now.LastError)

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"strings"
+
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 )
@@ -17,10 +19,29 @@ func (s *State) IsOnASide(account *User) bool {
 	return sides.Any()
 }
 
+// CheckBotToken refuses a bot's token while a policy forbids its account to chat, and as CheckTokenIssuer does. Other
+// sign-ins pass.
+func (s *State) CheckBotToken(in *SignedIn) error {
+	if in.Door == event.DoorBot && !s.Enabled(in.User) {
+		return refusal.Refuse(refusal.CodeForbidden,
+			"the token is suspended, because a policy forbids %s to use persistent chat; ask an administrator",
+			in.User.Address()).About(in.User)
+	}
+	return s.CheckTokenIssuer(in)
+}
+
+// TokenOutlastedBan reports whether an endpoint is that of a bot's token which the account has kept through all ends
+// of its access, and may use again.
+func (s *State) TokenOutlastedBan(user event.Principal, endpoint event.Endpoint) bool {
+	id, isBot := strings.CutPrefix(string(endpoint), string(EndpointOf(event.DoorBot, "")))
+	in, exists := s.SignIn(user, event.SignInID(id))
+	return isBot && exists && in.Door == event.DoorBot && s.Enabled(user)
+}
+
 // CheckTokenIssuer refuses a bot's token for all rooms while the administrator who got it is on a side of an
 // information barrier. Other sign-ins pass.
 func (s *State) CheckTokenIssuer(in *SignedIn) error {
-	if in.IssuedBy == "" || s.Sides == nil || !s.issuerIsOnASide(in) {
+	if in.IssuedBy == "" || in.OnlyPosts() || s.Sides == nil || !s.issuerIsOnASide(in) {
 		return nil
 	}
 	return refusal.Refuse(refusal.CodeForbidden,
@@ -57,7 +78,8 @@ func (s *State) botTokenIssued(e *event.Envelope, v *event.BotTokenIssued, save 
 	in := &SignedIn{SignedIn: token, User: account.URI, Node: e.Node, Since: e.At, Offset: e.Offset}
 	if v.ForRoom != "" {
 		in.Scheme = schemeWebhook
-	} else {
+	}
+	if v.ForRoom == "" || s.Uses(event.Format08) {
 		in.IssuedBy = e.By
 	}
 	s.signIns.Put(save, in)

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"iter"
+
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/policy"
@@ -21,6 +23,13 @@ type ending struct {
 func (s *State) Ended(user event.Principal, proven event.Offset) bool {
 	e := s.endings.Get(user)
 	return e != nil && e.at > proven
+}
+
+// EndedSince returns the users whose access has ended after an offset.
+func (s *State) EndedSince(offset event.Offset) iter.Seq[event.Principal] {
+	return func(yield func(event.Principal) bool) {
+		s.endings.Scan(func(e *ending) bool { return e.at <= offset || yield(e.user) })
+	}
 }
 
 // EndedBy returns the users whose access ends if an event is folded next.
@@ -78,9 +87,19 @@ func (s *State) forbiddenBy(ev event.Event, users []event.Principal) (out []even
 	return out
 }
 
+// isBan reports whether an event that ends access does so by a policy, which only suspends bots' tokens.
+func isBan(ev event.Event) bool {
+	switch ev.(type) {
+	case *event.PolicyGranted, *event.ChatForbidden, *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced:
+		return true
+	}
+	return false
+}
+
 func (s *State) foldEnding(e *event.Envelope, users []event.Principal, save Saver) {
+	keepsTokens := len(users) > 0 && s.Uses(event.Format08) && isBan(e.Event)
 	for _, u := range users {
-		s.dropSignIns(save, u, func(*SignedIn) bool { return true })
+		s.dropSignIns(save, u, func(in *SignedIn) bool { return !keepsTokens || in.Door != event.DoorBot })
 		s.endings.Put(save, &ending{u, e.Offset})
 	}
 }

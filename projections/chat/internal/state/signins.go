@@ -42,7 +42,8 @@ type SignedIn struct {
 	Renewal       Renewal `json:"-"`
 	NeedsProvider bool    `json:"-"` // as in event.DevicePasswordIssued
 
-	// IssuedBy is the administrator who has got this token for all rooms of a bot, under the address of that time.
+	// IssuedBy is the administrator who has got this token of a bot, under the address of that time. A webhook has it
+	// from format 0.8 on.
 	IssuedBy event.Principal `json:"-"`
 }
 
@@ -57,7 +58,7 @@ func (x *SignedIn) ByFrontEnd() bool { return strings.HasPrefix(x.Scheme, "asser
 
 // CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
 func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
-	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckTokenIssuer(in) == nil &&
+	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckBotToken(in) == nil &&
 		s.CheckGuestDate(in.User, now) == nil
 }
 

@@ -40,7 +40,7 @@ func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
 // SignInAt is SignIn at a time.
 func (t *Ticket) SignInAt(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := t.find(st, now)
-	return in, ok && st.ProviderAllows(&in, now) && st.CheckTokenIssuer(&in) == nil
+	return in, ok && st.ProviderAllows(&in, now) && st.CheckBotToken(&in) == nil
 }
 
 // find is SignInAt, but also returns a sign-in that waits for the provider, or a token that is suspended.
@@ -77,8 +77,8 @@ func ParseTicket(s string) (Ticket, bool) {
 // ErrSignIn refuses a request without a valid sign-in.
 var ErrSignIn = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "sign in first"}
 
-// ErrSuspended is in the refusal of a person's token that needs a single sign-on, and of a bot's token whose issuer is
-// on a side of an information barrier.
+// ErrSuspended is in the refusal of a person's token that needs a single sign-on, and of a bot's token that a policy
+// or an information barrier has suspended.
 var ErrSuspended = errors.New("suspended")
 
 // elsewhere reports whether a sign-in is later than the end of the log: it is one of another pool under the same host name, or
@@ -116,7 +116,7 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 	}
 	st = s.cfg.Pool.State()
 	if in, ok = t.SignInAt(st, s.Now()); !ok {
-		suspension := cmp.Or(st.CheckTokenIssuer(&in), st.CheckSuspension(in.User, s.Now()))
+		suspension := cmp.Or(st.CheckBotToken(&in), st.CheckSuspension(in.User, s.Now()))
 		if suspension != nil && in.Door == event.DoorBot {
 			return t, chat.SignedIn{}, errors.Join(suspension, ErrSuspended)
 		}
