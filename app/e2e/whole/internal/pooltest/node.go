@@ -22,6 +22,7 @@ type Node struct {
 	ID              string
 	Dir, Data       string
 	SIP, HTTPS, Ops string // addresses
+	SIPS            string // the address of SIP over TLS
 	Program         string // which is installed on its machine
 
 	pool    *Pool
@@ -32,7 +33,7 @@ type Node struct {
 func newNode(p *Pool, number, firstPort int) *Node {
 	address := func(service int) string { return fmt.Sprint("127.0.0.1:", firstPort+service) }
 	n := &Node{ID: fmt.Sprint("n", number), SIP: address(0), HTTPS: address(2), Ops: address(4), pool: p}
-	n.Program = p.Program
+	n.Program, n.SIPS = p.Program, address(1)
 	n.Dir = filepath.Join(p.Dir, n.ID)
 	n.Data = filepath.Join(n.Dir, "data")
 	p.t.Cleanup(func() {

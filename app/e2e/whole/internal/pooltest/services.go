@@ -17,22 +17,27 @@ import (
 
 const kerberosRealm = "CONTOSO.TEST"
 
-// A Keytab lets SIP clients sign in with Kerberos.
+// HTTPService is the name under which browsers ask for a ticket.
+const HTTPService = "HTTP/chat." + Domain
+
+// A Keytab lets SIP clients and browsers sign in with Kerberos.
 type Keytab struct {
-	File string // for the configuration key sip.kerberos_keytab
+	File string // for the configuration keys sip.kerberos_keytab and negotiate_keytab
 
 	keys *keytab.Keytab
 }
 
-// NewKeytab writes a keytab with a new key for the pool's SIP service.
+// NewKeytab writes a keytab with new keys for the pool's services.
 func NewKeytab(t testing.TB) *Keytab {
 	t.Helper()
-	const service, keyVersion = "sip/chat." + Domain, 2
+	const keyVersion = 2
 	keys := keytab.New()
-	err := keys.AddEntry(service, kerberosRealm, rand.Text(), time.Unix(1, 0), keyVersion,
-		etypeID.AES256_CTS_HMAC_SHA1_96)
-	if err != nil {
-		t.Fatal(err)
+	for _, service := range []string{"sip/chat." + Domain, HTTPService} {
+		err := keys.AddEntry(service, kerberosRealm, rand.Text(), time.Unix(1, 0), keyVersion,
+			etypeID.AES256_CTS_HMAC_SHA1_96)
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 	content, err := keys.Marshal()
 	if err != nil {

@@ -24,6 +24,11 @@ func (p *Pool) Device(node *Node, options siptest.Options) *Device {
 	if !strings.Contains(options.User, "@") {
 		options.User += "@" + Domain
 	}
+	if options.TLS != nil {
+		options.TLS = options.TLS.Clone()
+		options.TLS.RootCAs, options.TLS.ServerName = p.transport.TLSClientConfig.RootCAs, "127.0.0.1"
+		options.Addr = cmp.Or(options.Addr, node.SIPS)
+	}
 	options.Addr = cmp.Or(options.Addr, node.SIP)
 	options.Password = cmp.Or(options.Password, Password)
 	options.Epid = cmp.Or(options.Epid, strings.ToLower(rand.Text()[:10]))
