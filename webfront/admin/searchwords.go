@@ -70,7 +70,11 @@ func (a *API) eraseSearches(w http.ResponseWriter, r *http.Request, o chat.Origi
 		}
 		return done(earlier.Offset)
 	}
-	erase := &chat.EraseTexts{Events: events, Holds: s.KeepEpoch()}
+	records, err := a.Traces.WithSequels(r.Context(), s, events)
+	if err != nil {
+		return err
+	}
+	erase := &chat.EraseTexts{Events: records, Holds: s.KeepEpoch()}
 	return a.core.Submit(w, r, o, erase, func(out chat.Outcome) error { return done(out.Offset) })
 }
 

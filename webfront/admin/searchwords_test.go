@@ -3,6 +3,8 @@ package admin_test
 import (
 	"encoding/json"
 	"fmt"
+	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +12,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 )
 
 const eraseSearches = "/searches/erase"
@@ -67,6 +70,61 @@ func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 	}
 	p.erased(append(gone, short, later)...)
 	listsOneErasure(t, p.fixture, "Erased the search words of 2 events")
+}
+
+func TestRemovalErasesEverySearchThatReturnedTheMessage(t *testing.T) {
+	p := newPlace(t, true)
+	removed := p.say("alice", "amex 41112222 for 9 €")
+	p.say("bob", "visa 51112222")
+	search := func(filter string) event.Offset {
+		found := streamed[adminapi.FoundMessage](p.fixture, "/messages?filter="+url.QueryEscape(filter))
+		if len(found) != 1 {
+			t.Fatalf("%s finds %v", filter, found)
+		}
+		return p.head()
+	}
+	var gone []event.Offset
+	for _, filter := range []string{
+		`/(diners|amex) 4\d+/`, `/^a.*€$/`, "/[€£]+/", "lunch\n/4[0-2]{7}/", "amex NOT visa",
+	} {
+		gone = append(gone, search(filter))
+	}
+	for _, words := range []string{"found by the name that it had then", "€"} {
+		gone = append(gone, p.pool.Must(t, userOrigin("bob"), &chat.SearchMessages{
+			Rooms: []event.RoomID{p.id}, Query: event.Query{Text: words}, Limit: 1, Found: 1,
+			Shown: []event.Hit{{Room: p.id, MessageID: removed}},
+		}).Offset)
+	}
+	search(`/(diners|visa) 5\d+/`)
+	p.takes(1, rm, `{"id":1}`)
+	p.erased(gone...)
+}
+
+// Release 0.7 wrote records of excerpts that do not name their search, and erased only the search.
+func TestOlderRecordsOfExcerptsGoWithTheirSearch(t *testing.T) {
+	p := newPlace(t, true)
+	ann := chat.Origin{By: "admin:ann", Trusted: true}
+	ann.Roles, _ = roles.Of(string(roles.Administrator))
+	searchWithExcerpts := func(words string) (search, excerpts event.Offset) {
+		read := chat.RecordRead{What: string(roles.MessageRead), Filter: "/messages?filter=" + words, Purpose: "tip",
+			Disclosed: &event.Disclosure{Route: "/messages", Messages: true, Words: words, Match: event.MatchAll}}
+		search = p.pool.Must(t, ann, &read).Offset
+		further := chat.RecordRead{What: read.What, Filter: adminapi.Prefix + "/messages", Purpose: read.Purpose,
+			Disclosed: &event.Disclosure{Route: "/messages"}, Shown: new([]event.Hit),
+			Excerpts: &[]event.FileHit{{Room: p.id, File: "f"}}}
+		return search, p.pool.Must(t, ann, &further).Offset - 1
+	}
+	first, ofFirst := searchWithExcerpts("heron")
+	second, ofSecond := searchWithExcerpts("osprey")
+	searchWithExcerpts("falcon")
+	want[adminapi.SearchesErased](p.fixture, 200, "POST", eraseSearches, offsetsBody(first))
+	p.erased(first, ofFirst)
+
+	p.pool.Must(t, ann, &chat.EraseTexts{Events: []event.Offset{second}, Holds: p.pool.State().KeepEpoch()})
+	left, err := p.pool.Traces.Leftovers(t.Context(), p.pool.State(), "")
+	if err != nil || len(left) != 1 || !slices.Equal(left[0].Events, []event.Offset{ofSecond}) {
+		t.Errorf("the leftovers are %+v, %v; want event %d", left, err, ofSecond)
+	}
 }
 
 func TestOnlyUnprotectedSearchesCanBeErased(t *testing.T) {

@@ -266,4 +266,4 @@ func (p *drillPool) serverLogs() map[string]string {
 // announcedRebuilds matches what a node logs of the indexes and projections whose rows differ between the two releases.
 // The changelog names them.
 var announcedRebuilds = regexp.MustCompile(
-	`(?m)^.*rebuil.*"(index":"messages|projection":"(history|files|reviews))".*$`)
+	`(?m)^.*rebuil.*"(index":"messages|projection":"(history|files|reviews|traces))".*$`)

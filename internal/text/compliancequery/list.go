@@ -35,6 +35,9 @@ func (l List) Query() event.Query {
 	return event.Query{Text: strings.Join(l.Terms, betweenTerms), Match: event.MatchBoolean}
 }
 
+// IsList reports whether a text is that of List.Query for several terms.
+func IsList(text string) bool { return strings.Contains(text, betweenTerms) }
+
 var errNameOrTerms = errors.New("this can be one name or two terms; for a name, remove the comma, and otherwise " +
 	"put each term on a line of its own")
 

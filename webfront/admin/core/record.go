@@ -15,6 +15,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/access/gate"
 	"parley/internal/text/words"
+	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -85,9 +86,22 @@ func (a *Server) RecordExcerpts(r *http.Request, scope event.Disclosure, shown [
 }
 
 // RecordFurtherExcerpts adds to the record of a search whose answer is a stream the files of which the next lines have
-// excerpts. It does not repeat the words, so that a removal has only one record to erase.
+// excerpts. It does not repeat the words, but is erased with them.
 func (a *Server) RecordFurtherExcerpts(r *http.Request, of []event.FileHit) error {
-	return a.SubmitRead(r, PendingRead{Question: r.URL.Path, Shown: new([]event.Hit), Excerpts: of, sequel: true})
+	return a.submitSequel(r, PendingRead{Shown: new([]event.Hit), Excerpts: of})
+}
+
+// submitSequel writes a further record of a request. If the request is a search, the record names it.
+func (a *Server) submitSequel(r *http.Request, x PendingRead) error {
+	search, err := InspectionOf(r).Search()
+	if err != nil {
+		return err
+	}
+	x.Question, x.sequel = r.URL.Path, true
+	if search != 0 {
+		x.Question = traces.SequelFilter(r.URL.Path, search)
+	}
+	return a.SubmitRead(r, x)
 }
 
 // RecordOriginals adds to the record of a read the forwards and originals that its scope may not cover.
@@ -103,8 +117,7 @@ func (a *Server) RecordOriginals(r *http.Request, shown []event.Hit) error {
 		for _, hit := range part {
 			scope.Rooms = append(scope.Rooms, hit.Room)
 		}
-		err := a.SubmitRead(r, PendingRead{Scope: scope, Question: r.URL.Path, Shown: &part, sequel: true})
-		if err != nil {
+		if err := a.submitSequel(r, PendingRead{Scope: scope, Shown: &part}); err != nil {
 			return err
 		}
 	}

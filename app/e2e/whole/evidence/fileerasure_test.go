@@ -15,6 +15,7 @@ import (
 	"parley/internal/testutil/diskscan"
 	"parley/internal/testutil/suite"
 	"parley/internal/text/textkinds"
+	"parley/log/event"
 	"parley/webfront/browser"
 )
 
@@ -85,6 +86,37 @@ func TestTextAndPassageOfAFileGoWithTheFile(t *testing.T) {
 	r.wantKept(marker, 2)
 	r.officer.Must("DELETE /holds/Matter")
 	r.awaitGone(marker)
+}
+
+func TestSearchOfFilesLosesItsPatternAndPurpose(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	const alternative, purpose, otherPurpose = "qzjxvkwpfb", "wbfpkvxjzq", "kvxjzqwbfp"
+	r := newTextRoom(t, 1)
+	removed := r.post(r.alice, "one", r.uploadAndAwaitReading("invoice 41112222"))
+	r.post(r.alice, "two", r.uploadAndAwaitReading("receipt 51112222"))
+	search := func(command, filter, why string) {
+		found := r.pool.MustRun("message", command, "--filter", filter, "--purpose", why, "--json").Stdout
+		if !strings.Contains(found, `"excerpts"`) {
+			t.Fatalf("%s %s shows no excerpt: %s", command, filter, found)
+		}
+	}
+	search("search", "receipt", otherPurpose)
+	for _, command := range []string{"search", "find"} {
+		search(command, "/("+alternative+`|invoice) 4\d+/`, purpose)
+	}
+	kept := len(r.kindsWith(otherPurpose))
+	r.officer.Must(`POST %s/messages/remove {"id":%d,"remove":true}`, r.path, removed)
+	r.awaitGone(alternative)
+	r.awaitGone(purpose)
+	r.wantKept(otherPurpose, kept)
+
+	for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
+		if read, ok := e.Event.(*event.AdminRead); ok && read.Disclosed != nil && read.Disclosed.Words == "receipt" {
+			r.officer.Must(`POST /searches/erase {"offset":%d}`, e.Offset)
+		}
+	}
+	r.awaitGone(otherPurpose)
 }
 
 // The backups and the preparation have had both texts before one of them is erased.

@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"parley/internal/base/wait"
@@ -23,6 +24,8 @@ type Inspection struct {
 	request chat.Request // nil Command: not recorded
 	at      event.Offset
 	renewed time.Time
+
+	searched event.Offset // of the last event of the record with search words; 0: there is none
 }
 
 // renewEvery is the least time between two further records of a request. In a busy pool those who follow the log wait that long.
@@ -42,11 +45,26 @@ func (x *Inspection) Record(ctx context.Context, who chat.Origin, c *chat.Record
 		return &f
 	}
 	x.request, x.at = request, out.Offset
+	if c.Disclosed != nil && strings.TrimSpace(c.Disclosed.Words) != "" {
+		x.searched = out.Offset
+	}
 	return x.May() // this node may have been behind
 }
 
 // Offset returns that of the last record, 0 if there is none.
 func (x *Inspection) Offset() event.Offset { return x.at }
+
+// Search returns the offset of the event with the request's search words, 0 if there is none.
+func (x *Inspection) Search() (event.Offset, error) {
+	if x.searched == 0 {
+		return 0, nil
+	}
+	run, err := x.Events(x.searched, 1)
+	if len(run) == 1 && run[0].Kind() == event.KindMessagesShown {
+		return x.searched - 1, nil
+	}
+	return x.searched, err
+}
 
 // Allowed returns an error if nothing may be sent now.
 func (x *Inspection) Allowed() error {

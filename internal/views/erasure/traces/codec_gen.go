@@ -26,6 +26,13 @@ func (m *question) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *returned) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.question)
+	wire.Uints(c, 2, &m.messages)
+	wire.Strs(c, 3, &m.files)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *trace) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.offset)
 	wire.Str(c, 2, &m.by)

@@ -26,9 +26,9 @@ type corpus struct {
 // mostCandidates is the number above which it is not worth listing the messages that a query may find.
 const mostCandidates = 2000
 
-func (c *corpus) add(texts []string) {
-	text := compliancequery.Join(texts)
-	folded := words.FoldText(text)
+func (c *corpus) add(written []string, shown ...string) {
+	text := compliancequery.Join(written)
+	folded := words.FoldText(text, shown...)
 	c.starts = append(c.starts, len(c.terms))
 	known := map[string]bool{}
 	addTerm := func(term string) {

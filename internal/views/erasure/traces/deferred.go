@@ -39,6 +39,7 @@ func noteDeferred(rows projections.ReadWriter, deferred []event.Offset) error {
 func (f *Finder) releasedQuestions(ctx context.Context, holds *holdings) (out []*chat.EraseTexts, err error) {
 	s, protectedRooms := holds.s, sync.OnceValues(holds.protectedRooms)
 	from, end := span(rowDeferred, "", 0, s.Offset())
+	var released []event.Offset
 	err = each(holds.rows, from, end, func(k []byte, asked *question) error {
 		e, err := f.event(event.Offset(numberOf(k)))
 		if err != nil {
@@ -60,10 +61,17 @@ func (f *Finder) releasedQuestions(ctx context.Context, holds *holdings) (out []
 			return err
 		}
 		if keep == nil {
-			out = add(out, s, "", e.Offset)
+			released = append(released, e.Offset)
 		}
 		return ctx.Err()
 	})
+	if err != nil {
+		return nil, err
+	}
+	released, err = f.WithSequels(ctx, s, released)
+	for _, o := range released {
+		out = add(out, s, "", o)
+	}
 	return out, err
 }
 

@@ -56,7 +56,7 @@ func (q *Quotes) addFilesOf(ctx context.Context, m *history.Message) error {
 			return err
 		}
 		contents := piled{id: m.ID, offset: file.Read, by: m.By, at: m.At, file: file.ID}
-		q.pile.add(contents, e.Event.(*event.FileRead).Text)
+		q.pile.add(contents, []string{e.Event.(*event.FileRead).Text})
 		if err := q.compareIfFull(ctx); err != nil {
 			return err
 		}

@@ -32,16 +32,17 @@ type piled struct {
 	file   event.FileID // empty for the message itself
 }
 
-func (p *pile) add(m piled, texts ...string) {
+// add adds the texts of a message, and the forms in which the screen shows them, if these differ.
+func (p *pile) add(m piled, written []string, shown ...string) {
 	p.starts = append(p.starts, len(p.text))
 	p.messages = append(p.messages, m)
 	p.text = append(p.text, '\n')
-	for _, t := range texts {
+	for _, t := range slices.Concat(written, shown) {
 		for _, reading := range readings(t) {
 			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
 		}
 	}
-	p.corpus.add(texts)
+	p.corpus.add(written, shown...)
 }
 
 // readings returns a text, and if it has invisible characters, also the text with nothing and with spaces for them.
@@ -122,7 +123,7 @@ func (p *pile) matched(q *question, among reach) bool {
 	switch {
 	case p.foundBy(q, among):
 		return true
-	case q.match == event.MatchBoolean:
+	case q.match == event.MatchBoolean, len(q.words) == 0:
 		return false
 	case q.any:
 		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, among) })
@@ -132,7 +133,7 @@ func (p *pile) matched(q *question, among reach) bool {
 
 // foundBy reports whether the compliance search finds one of some messages by a question.
 func (p *pile) foundBy(q *question, among reach) bool {
-	query, err := compliancequery.CompileAsWords(q.asTyped(), p.corpus.names)
+	query, err := compliancequery.Compile(q.asTyped(), p.corpus.names)
 	if err != nil { // a refused request can have an invalid query
 		anyTerm := event.Query{Text: strings.Join(words.TypedTerms(q.text), " "), Match: event.MatchOr}
 		query, err = compliancequery.CompileAsWords(anyTerm, p.corpus.names)

@@ -29,7 +29,8 @@ type question struct {
 	any   bool     `wire:"2"` // one of them is enough
 	// id of the only room that it is about, or what a request calls it; empty: there is no such room
 	room string `wire:"3"`
-	// What was typed, if words cannot tell what it finds: it has operators or invisible characters.
+	// What was typed, if words cannot tell what it finds: it has operators, a pattern, invisible characters,
+	// or no word at all.
 	text  string      `wire:"4"`
 	match event.Match `wire:"5"`
 
@@ -38,13 +39,14 @@ type question struct {
 
 func newQuestion(text string, how event.Match, room event.RoomID) question {
 	q := question{words: match.FoldedWords(text), any: how == event.MatchOr, room: string(room)}
-	if how == event.MatchBoolean || words.HasInvisible(text) {
+	hasOnlySigns := len(q.words) == 0 && strings.TrimSpace(text) != ""
+	if how == event.MatchBoolean || hasOnlySigns || words.HasInvisible(text) || compliancequery.IsPattern(text) {
 		q.text, q.match = text, how
 	}
 	return q
 }
 
-// questionOf returns the question of an event. It has no words if there is none.
+// questionOf returns the question of an event. It is empty if there is none.
 func questionOf(e *event.Envelope) question {
 	q := typedQuestionOf(e)
 	switch v := e.Event.(type) {
@@ -71,7 +73,7 @@ func typedQuestionOf(e *event.Envelope) question {
 		if v.Disclosed == nil {
 			return requested(v.Filter, v.OnlyRoom, false)
 		}
-		return newQuestion(v.Disclosed.Words, cmp.Or(v.Disclosed.Match, event.MatchOr), v.OnlyRoom)
+		return newQuestion(v.Disclosed.Words, cmp.Or(v.Disclosed.Match, widestMatch(v.Disclosed.Words)), v.OnlyRoom)
 	case *event.AdminRefused:
 		return requested(v.Request, e.Room, true)
 	case *event.HoldTermsSet:
@@ -88,6 +90,17 @@ func typedQuestionOf(e *event.Envelope) question {
 		return newQuestion(v.Reason, event.MatchAll, v.InRoom)
 	}
 	return question{}
+}
+
+// widestMatch returns how to read recorded words that do not say how they selected the messages.
+func widestMatch(text string) event.Match {
+	switch {
+	case compliancequery.IsList(text):
+		return event.MatchBoolean
+	case compliancequery.IsPattern(text):
+		return event.MatchAll
+	}
+	return event.MatchOr
 }
 
 // requested returns the question in the recorded path and query of a request about messages. room may be empty.
@@ -145,6 +158,7 @@ func (q *question) isRoomInDoubt(s *chat.State, asked event.Offset) bool {
 
 // Quotes finds the questions whose words must go with some messages of a room:
 //
+//   - those whose record lists a message or one of its files, whatever their words;
 //   - those that match or quote a message within their reach (see Quotes.reachOf);
 //   - all others with a word of a message that nobody types by chance (see pile.hasUniqueWord).
 //
@@ -198,8 +212,9 @@ func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	if m.ByAdmin && m.Text == chat.DefaultReplacement {
 		return nil
 	}
-	texts := m.AsRead().Texts(asread.Written | asread.Shown)
-	q.pile.add(piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At}, texts...)
+	read := m.AsRead()
+	written, shown := read.Texts(asread.Written), read.Texts(asread.Shown)
+	q.pile.add(piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At}, written, shown...)
 	if err := q.compareIfFull(ctx); err != nil {
 		return err
 	}
@@ -219,13 +234,22 @@ func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.Eras
 	if len(q.pile.text) > 0 || wholeRoom {
 		err = q.compare(ctx, wholeRoom)
 	}
-	var deferred []event.Offset
+	if err != nil {
+		return nil, Kept{}, err
+	}
+	var free, deferred []event.Offset
 	for _, o := range slices.Sorted(maps.Keys(q.found)) {
 		if !q.found[o] {
-			out = add(out, q.s, q.room, o)
+			free = append(free, o)
 		} else {
 			deferred = append(deferred, o)
 		}
+	}
+	if len(free) > 0 {
+		free, err = q.f.WithSequels(ctx, q.s, free)
+	}
+	for _, o := range free {
+		out = add(out, q.s, q.room, o)
 	}
 	for part := range slices.Chunk(deferred, chat.MaxRemoved) {
 		out = append(out, &chat.EraseTexts{Room: q.room, Holds: q.s.KeepEpoch(), Deferred: part})
@@ -263,6 +287,10 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 	if err := q.compareNotes(ctx, &p, holds, wholeRoom); err != nil {
 		return err
 	}
+	hasReturned, err := q.searchesThatReturned(rows, &p)
+	if err != nil {
+		return err
+	}
 	from, end := span(rowQuestion, "", 0, q.s.Offset())
 	return each(rows, from, end, func(k []byte, asked *question) error {
 		o := event.Offset(numberOf(k))
@@ -270,7 +298,7 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 			return ctx.Err()
 		}
 		room := asked.roomIn(q.s)
-		sure := wholeRoom && room == q.room || asked.hasPhrase(p.hasUniqueWord)
+		sure := hasReturned[o] || wholeRoom && room == q.room || asked.hasPhrase(p.hasUniqueWord)
 		if !sure && !p.echoedBy(asked, anyMessage) {
 			return nil
 		}
@@ -367,14 +395,22 @@ func (f *Finder) protection(holds *holdings, search Search,
 	}
 }
 
-// CheckErasableBy refuses unless each of some events is a question that still has its words, and that nothing covers.
+// CheckErasableBy refuses unless each of some events is a question that still has its words, and that nothing covers,
+// or a sequel of one of these. The events must ascend.
 func (f *Finder) CheckErasableBy(ctx context.Context, s *chat.State, events []event.Offset, hits Search) error {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return err
 	}
+	sequels, err := sequelsOf(rows, events)
+	if err != nil {
+		return err
+	}
 	protectionOf := f.protection(&holdings{s: s, rows: rows}, hits)
 	for _, o := range events {
+		if _, isSequel := slices.BinarySearch(sequels, o); isSequel {
+			continue
+		}
 		row, ok, err := rows.Get(key(rowQuestion, "", o))
 		if err != nil {
 			return err

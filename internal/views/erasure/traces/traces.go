@@ -30,7 +30,7 @@ import (
 const Name = "traces"
 
 // version of the rows. Increase it when they change.
-const version = 3
+const version = 4
 
 // Rows. Numbers have 8 bytes, big-endian.
 const (
@@ -45,6 +45,10 @@ const (
 	rowOrder    = 'o' // NUL, offset: trace of an event.ErasureOrdered
 	rowWords    = 'w' // NUL, offset: trace of an event.PreferencesSet with erasable words, or an event.SidebarSet
 	rowErasure  = 'e' // NUL: offset of the newest event.TextsErased of a room
+
+	rowHits         = 'h' // room, NUL, offset of the event that lists them: returned
+	rowSequel       = 's' // NUL, offset of a sequel: offset of its search
+	rowLatestSearch = 'l' // administrator: offset of the latest streamedSearch
 )
 
 func prefix(kind byte, room event.RoomID) []byte { return append(append([]byte{kind}, room...), 0) }
@@ -129,10 +133,13 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 	if err := projections.Known(e); err != nil {
 		return err
 	}
-	if q := questionOf(&e); len(q.words) > 0 {
+	if q := questionOf(&e); len(q.words) > 0 || q.text != "" {
 		if err := w.Set(key(rowQuestion, "", e.Offset), wire.Marshal(&q)); err != nil {
 			return err
 		}
+	}
+	if err := noteSearch(w, &e); err != nil {
+		return err
 	}
 	picture, pictured := event.PictureOf(&e)
 	if e.Salted && (len(picture) > 0 || len(event.RoomTexts(e.Event)) > 0) { // otherwise they cannot be erased
@@ -201,7 +208,7 @@ func noteErasure(w projections.Writer, e *event.Envelope, v *event.TextsErased) 
 		return err
 	}
 	erased, wasInState := v.Events, e.Room != ""
-	var err error
+	err := orphanSequels(rows, erased)
 	for _, row := range []byte{rowText, rowWords} { // parts of profiles, notification words and side bars
 		if wasInState || err != nil {
 			break
