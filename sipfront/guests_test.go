@@ -96,6 +96,30 @@ func TestSoftphoneMarksTheDirectMessagesOfGuests(t *testing.T) {
 	phone.expectTitled("Alice, Gina (guest)", "[Group: Alice, Gina (guest) and you] Alice: for both")
 }
 
+func TestAManagerLearnsWhoMustInviteARemovedGuest(t *testing.T) {
+	s := serveDeal(t)
+	alice := s.client("alice", withAgent(lyncAgent))
+	adding := room(xccos.ChanIB{URI: deal,
+		Roles: []xccos.Role{{Type: xccos.RoleMember, Op: xccos.RoleAdd, Users: principals(string(gina))}}})
+	for _, remove := range []func(){
+		func() {
+			stored, _ := s.State().Room(dealID)
+			s.must(&chat.ChangeRoom{ID: dealID, Info: stored.Info, Access: []event.Access{{Principal: gina}}})
+		},
+		func() { // as at her end date
+			account, _ := s.State().User(gina)
+			account.Info.Enabled = false
+			s.must(&chat.ChangeUser{User: gina, Info: account.Info})
+		},
+		func() { s.must(&chat.RemoveUser{User: gina}) },
+	} {
+		s.admitGina()
+		good(t, alice, xccos.CmdChanModify, adding)
+		remove()
+		refused(t, alice, xccos.CmdChanModify, adding, "403 ERROR_ADMINISTRATOR_MUST_INVITE_GUEST")
+	}
+}
+
 func TestGroupChatClientsShowGuests(t *testing.T) {
 	const description = "[" + guestReaders + "] The merger"
 	s := serveDeal(t)

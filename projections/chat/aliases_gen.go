@@ -1085,6 +1085,9 @@ const RuleFactorOnce = state.RuleFactorOnce
 // the rule for rooms that get a side or are frozen
 const RuleFrozen = state.RuleFrozen
 
+// RuleGuestInvitation is the rule for people who need an invitation before they can be added to a room.
+const RuleGuestInvitation = state.RuleGuestInvitation
+
 // RuleRole is the rule for the roles of administrators (package roles).
 const RuleRole = state.RuleRole
 
@@ -1307,6 +1310,14 @@ func (s *State) CheckImport(rows []ImportRow) error {
 	return s.state.CheckImport(rows)
 }
 
+// CheckInvited refuses a guest whose access has ended, and an address of another domain without an account, as members
+// of a room of a guest category. Both get the same words, because a manager may not know of the account.
+//
+// Rule G9: Only an administrator's invitation adds a new or ended guest to a room.
+func (s *State) CheckInvited(person event.Principal, now event.Time) error {
+	return s.state.CheckInvited(person, now)
+}
+
 // CheckSuspension refuses the tokens and SIP devices of a user who depends on the provider, and has no valid sign-in
 // there.
 func (s *State) CheckSuspension(user event.Principal, now event.Time) error {
@@ -1447,7 +1458,8 @@ func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 }
 
 // EditRoles applies edits to the access of a room and returns the entries that change. room is "" for a room that is
-// about to be created.
+// about to be created. A disabled guest keeps the roles, so adding one again changes nothing, but has an entry too: the
+// rules then say why it gives no access.
 func (s *State) EditRoles(room event.RoomID, edits []RoleEdit) []event.Access {
 	return s.state.EditRoles(room, edits)
 }

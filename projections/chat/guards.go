@@ -16,7 +16,7 @@ type guard struct {
 
 // guards apply in this order, and each gets the events that the earlier ones have added.
 var guards = []guard{
-	{apply: checkReturnOfGuest},
+	{apply: checkTermsOfGuest},
 	{apply: adding(guests.Decider.WithGuests), exempt: admitsGuest},
 	{apply: adding(accounts.Decider.WithGroupGrants)},
 	{apply: adding(accounts.Decider.WithEndings)},
@@ -27,6 +27,7 @@ var guards = []guard{
 	// The events are complete. What follows judges the difference between the states before and after them.
 	{apply: adding(decider.refuseUsersLoss), exempt: signsIn},
 	{apply: adding(decider.withEffects), exempt: claimsGroups},
+	{apply: withChangedGuestEnd},
 	{apply: adding(decider.refuseUnforcedLoss), exempt: namesItsLoss},
 	{apply: adding(decider.withSecond), exempt: claimsGroups},
 	{apply: adding(accounts.Decider.WithReason), exempt: claimsGroups},
@@ -65,9 +66,9 @@ func checking[D anyDecider](rule func(D, []event.Draft) error) func(decider, Com
 	}
 }
 
-func checkReturnOfGuest(d decider, c Command, out Decision) (Decision, error) {
+func checkTermsOfGuest(d decider, c Command, out Decision) (Decision, error) {
 	if change, ok := c.(*ChangeUser); ok {
-		if err := guests.Decider(d).CheckReturn(change.User, &change.Info); err != nil {
+		if err := guests.Decider(d).CheckNewTerms(change.User, &change.Info); err != nil {
 			return Decision{}, err
 		}
 	}

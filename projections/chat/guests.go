@@ -94,8 +94,9 @@ func (d decider) stepsOfAdmission(c *chatcmd.AdmitGuest) (steps []Command) {
 		}})
 	} else {
 		info := account.Info
+		hasEnded := !info.Enabled || info.GuestUntil <= d.Env.At
 		for room := range d.State.RoomsOfGuest(c.User) {
-			if !info.Enabled && room.Info.Direct == 0 && !slices.Contains(c.Rooms, room.ID) {
+			if hasEnded && room.Info.Direct == 0 && !slices.Contains(c.Rooms, room.ID) {
 				giveRole(room, 0)
 			}
 		}

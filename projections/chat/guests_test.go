@@ -9,6 +9,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/roles"
 )
 
 var (
@@ -269,6 +270,40 @@ func TestAnEndedGuestReturnsOnlyWithARoomAndADate(t *testing.T) {
 	both.Info.Enabled = true
 	if f.must(admin, both); !f.s.Rights(f.deal, gina).Join {
 		t.Error("the guest stays locked out")
+	}
+}
+
+func TestAChangedEndDateNeedsConfirmation(t *testing.T) {
+	f := newFirm(t)
+	second := f.make(event.RoomInfo{Name: "Second", Category: f.clients})
+	account, _ := f.s.User(gina)
+	end, unforced := account.Info.GuestUntil, f.ann
+	unforced.Unforced = true
+	until := func(date event.Time) *chatcmd.AdmitGuest {
+		return &chatcmd.AdmitGuest{User: gina, Until: date, Rooms: []event.RoomID{second}}
+	}
+	old := "from " + end.UTC().Format(time.RFC3339)
+	for _, shift := range []time.Duration{time.Minute, -time.Minute} {
+		f.refusedSaying(unforced, until(end+event.Time(shift)), old)
+		f.refusedSaying(unforced, until(end+event.Time(shift)), `also in 1 room: "Deal"`)
+	}
+	f.must(unforced, until(end))
+
+	before := f.s.Clone()
+	f.must(f.ann, until(end+event.Time(time.Hour)))
+	if _, err := JudgeImport(&unforced, before, f.s, f.now); err == nil || !strings.Contains(err.Error(), old) {
+		t.Errorf("an import with another date: %v", err)
+	}
+	limited := unforced
+	limited.Roles, _ = roles.Of(string(roles.UserAdministrator))
+	if _, err := JudgeImport(&limited, before, f.s, f.now); err == nil || strings.Contains(err.Error(), "Deal") {
+		t.Errorf("an administrator who may not know of all rooms gets: %v", err)
+	}
+
+	f.now += event.Time(3 * time.Hour) // no job has disabled her yet
+	f.must(unforced, until(f.now+event.Time(time.Hour)))
+	if f.s.Rights(f.deal, gina).Join {
+		t.Error("an invitation after the end prolongs the first room")
 	}
 }
 

@@ -95,8 +95,13 @@ func JudgeImport(by *Origin, before, after *State, now event.Time) (warnings []s
 		}
 	}
 	losses = selectEffects(append(losses, bansLiftedBetween(&before.state, &after.state)), isLoss)
-	if unforced := selectEffects(losses, needsForce); by.Unforced && len(unforced) > 0 {
+	guestEnds := guestEndsChangedBetween(&before.state, &after.state, by)
+	if unforced := append(selectEffects(losses, needsForce), guestEnds...); by.Unforced && len(unforced) > 0 {
 		return nil, RefuseUnforced(by.By, wordsOf(unforced))
 	}
-	return CoverageWarnings(CertainLosses(losses)), nil
+	warnings = CoverageWarnings(CertainLosses(losses))
+	for _, change := range guestEnds {
+		warnings = append(warnings, "the import's effect is to "+change.What)
+	}
+	return warnings, nil
 }

@@ -19,6 +19,7 @@ var results = []struct {
 	{chat.CodeForbidden, chat.RuleWall, "ErrorPermission", 403, "ERROR_INFORMATION_BARRIER"},
 	{chat.CodeForbidden, chat.RuleFrozen, "ErrorPermission", 403, "ERROR_ROOM_FROZEN"},
 	{chat.CodeForbidden, chat.RuleAcross, "ErrorPermission", 403, "ERROR_INFORMATION_BARRIER"},
+	{chat.CodeForbidden, chat.RuleGuestInvitation, "ErrorPermission", 403, "ERROR_ADMINISTRATOR_MUST_INVITE_GUEST"},
 	{chat.CodeForbidden, "", "ErrorPermission", 403, "ERROR_PERMISSION"},
 	{chat.CodeNotFound, "D3", "NoSuchPrincipal", 404, "ERROR_NO_SUCH_PRINCIPAL"},
 	{chat.CodeNotFound, "", "NoSuchNode", 404, "ERROR_NO_SUCH_NODE"},

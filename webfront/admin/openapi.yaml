@@ -3702,7 +3702,7 @@ components:
           description: the single sign-on provider, if the links lead there
           type: string
         warnings:
-          description: 'for people: who may be refused, or have two accounts'
+          description: 'for people: new end dates, likely refusals, two accounts'
           items:
             type: string
           type: array
@@ -3731,7 +3731,7 @@ components:
             type: string
           type: array
         until:
-          description: 'for guests: the time at which their access ends'
+          description: 'for guests: the time at which their access ends; default: it stays'
           type: string
         without_password:
           description: 'instead of a list: the people who cannot sign in yet'

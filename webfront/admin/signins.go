@@ -279,7 +279,7 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 		made := adminapi.PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
 		if mailTo != "" {
 			to := a.core.MailRecipient(r, user, mailTo)
-			to.GuestUntil = u.Info.GuestUntil
+			to.Guest.Until = u.Info.GuestUntil
 			if err := a.Mail.SendInvitation(r.Context(), to, made.Link); err != nil {
 				return chat.Refuse(chat.CodeConflict, "the mail to %s was not sent: %v; correct the cause, or "+
 					"make a link without mail", mailTo, err)

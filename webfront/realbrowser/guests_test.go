@@ -71,11 +71,40 @@ func TestGuest(t *testing.T) {
 	bob.inspect("guest-conversation")
 	addGuestToRoom(bob)
 	changeEndOfGuest(alice)
+	inviteWithAnotherDate(alice)
 
 	p.verb(t, "user", "set", "gina@acme.test", "--disabled", "--force")
 	bob.lacks(`//p[contains(., "Guests of")]`)
 	bob.click(`//nav//a[@aria-label="Gina Lee"]`)
 	bob.find(`//*[.="The guest access of Gina Lee has ended."]`)
+
+	bob.click(acme)
+	bob.click(`//button[@aria-label="Settings"]`)
+	bob.find(`//dialog//p[.="Gina Lee has no guest access. An administrator must send an invitation."]`)
+	inviteEndedGuest(alice)
+	bob.find(`//p[.="Guests of acme.test read this room"]`)
+}
+
+// inviteWithAnotherDate follows a second request for the guest, and confirms its date.
+func inviteWithAnotherDate(admin *browser) {
+	admin.run(nil, `location.hash = "#/users?invite=gina@acme.test&until=2099-08-31"`)
+	admin.click(`//dialog//option[.="Acme legal"]`)
+	admin.click(`//dialog//button[.="Invite"]`)
+	admin.click(`//dialog[contains(., "from 2099-07-15")][not(contains(., "coverage"))]//button[.="Change the end"]`)
+	admin.find(`//input[@aria-label="Link for gina@acme.test"]`)
+	admin.click(`//dialog//button[.="Close"]`)
+	admin.find(`//tr[contains(., "gina@acme.test")][contains(., "until 31 Aug 2099")]`)
+}
+
+// inviteEndedGuest chooses neither a room nor a date.
+func inviteEndedGuest(admin *browser) {
+	admin.click(`//a[.="Gina Lee"]`)
+	admin.click(`//button[.="Invite again"]`)
+	admin.waitUntilTrue(`return document.querySelector("dialog select")?.selectedOptions.length === 2`)
+	admin.inspect("guest-again")
+	admin.click(`//dialog//button[.="Invite"]`)
+	admin.click(`//dialog[.//p` + historyWarning + `]//button[.="Add guests"]`)
+	admin.find(`//input[@aria-label="Link for gina@acme.test"]`)
 }
 
 // requestGuest returns the link in a manager's request.
@@ -152,7 +181,7 @@ func changeEndOfGuest(admin *browser) {
 	admin.click(`//a[.="Gina Lee"]`)
 	admin.click(`//button[.="Change the end"]`)
 	admin.find(`//dialog//input[@type="date"]`)
-	admin.waitUntilTrue(`return document.querySelector("dialog input[type=date]").value !== ""`)
+	admin.waitUntilTrue(`return document.querySelector("dialog input[type=date]").value === "2099-06-30"`)
 	admin.pickDate("2020-07-15")
 	admin.answer("Save")
 	admin.find(`//dialog//input[@type="date"][@aria-invalid="true"]`)

@@ -68,8 +68,18 @@ func inviteGuest(w *world) {
 		guest = w.addPerson(fmt.Sprint("guest", w.step.number), fmt.Sprint("Client", w.step.number))
 		guest.guest, guest.removed, guest.name = true, true, guest.id+"@"+guestDomain
 	}
+	until, endBefore := w.someEndDate(), w.endDateOf(guest)
+	hasEndDate := endBefore.After(w.pool.Now())
+	if hasEndDate && !w.isUpgrading() && w.dice.hash("keeps the end date")%2 == 0 {
+		until = ""
+	}
 	reply := w.sendWithPreview(`POST /invitations {"list":"Kim %s <%s>","guest":true,"rooms":[%q],"until":%q,`+
-		`"no_mail":true,"domains":[%q]}`, guest.surname, guest.name, r.id, w.someEndDate(), guestDomain)
+		`"no_mail":true,"domains":[%q]}`, guest.surname, guest.name, r.id, until, guestDomain)
+	w.pool.Settle()
+	isUnasked := until == "" || !w.intent.confirmed && !w.isUpgrading()
+	if end := w.endDateOf(guest); hasEndDate && isUnasked && end.Unix() != endBefore.Unix() {
+		w.report(guestOracle, guestEndMoves, "%s: from %v to %v", guest, endBefore, end)
+	}
 	link := passwordLinkIn(reply.Text)
 	if link == "" {
 		w.heldUpf("%+v", pooltest.Decode[adminapi.Invitations](w.t, reply).People)
@@ -140,6 +150,14 @@ func changeGuest(w *world, guest *person, r *room) {
 type guestAccount struct {
 	MayChat bool      `json:"may_chat"`
 	Until   time.Time `json:"guest_until"`
+}
+
+// endDateOf returns the zero time for a guest without an account.
+func (w *world) endDateOf(guest *person) time.Time {
+	if reply := w.pool.Admin().Do("GET /users/%s", guest.name); reply.OK() {
+		return pooltest.Decode[guestAccount](w.t, reply).Until
+	}
+	return time.Time{}
 }
 
 // followGuests notes whose access the pool has ended by itself, and waits for that if the end date has come.

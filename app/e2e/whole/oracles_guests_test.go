@@ -16,6 +16,7 @@ const (
 	guestListsOthers  = "a guest's directory is not the people of the guest's rooms"
 	guestOutlivesRoom = "a guest whose last room is gone can still chat"
 	guestOutlivesEnd  = "a guest's browser works after the end"
+	guestEndMoves     = "an invitation changes a guest's end date without a confirmation"
 )
 
 // insideNames finds the names of people, and those of the things that only staff know.

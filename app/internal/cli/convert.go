@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -68,6 +69,9 @@ func (a *app) dataConvertCmd() *cobra.Command {
 			var err error
 			if o.GuestsUntil, err = verbs.ParseEnd(*guestsUntil); err != nil {
 				return shell.Usagef("%s: --guests-until %w", cmd.CommandPath(), err)
+			}
+			if end, _ := time.Parse(time.RFC3339Nano, o.GuestsUntil); !end.After(time.Now()) {
+				return shell.Usagef("%s: --guests-until %s has passed", cmd.CommandPath(), *guestsUntil)
 			}
 		}
 		if o.Path, o.Stdout = args[0], a.Stdout; !shell.Terminal(a.Stdout) { // a file keeps its bytes

@@ -65,20 +65,21 @@ func userInviteCommand(sh *shell.Shell) *cobra.Command {
 		"has no invitation, as after an import, but no bots, guests or accounts with roles")
 	flags.BoolVar(&u.body.Guest, "guest", false, "invite guests, who know only their rooms and the people in them")
 	flags.StringArrayVar(&u.body.Rooms, "room", nil, "for guests: a `ROOM` of a guest category; can be repeated")
-	flags.StringVar(&u.body.Until, "until", "", "for guests: the `TIME` when their access ends, or its last day (UTC)")
+	flags.StringVar(&u.body.Until, "until", "",
+		"for guests: the `TIME` when their access to all rooms ends, or its last day (UTC); without it, the date stays")
 	flags.BoolVar(&u.body.NoMail, "no-mail", false, "print the links instead of sending them")
 	flags.BoolVar(&u.changes.WhatIf, "what-if", false, "show how the list is understood, and change nothing")
 	flags.BoolVar(&u.changes.Force, "force", false,
-		"do not ask about other domains or earlier messages, and accept any loss of coverage")
+		"do not ask about other domains, earlier messages or a guest's changed end date, and accept any loss")
 	return cmd
 }
 
 // checkGuestOptions also gives the end date the form of the API.
 func (u *userInvite) checkGuestOptions() (err error) {
-	if u.body.Guest != (len(u.body.Rooms) > 0) || u.body.Guest != (u.body.Until != "") {
-		return shell.Usagef("user invite: give --guest, --room ROOM and --until DATE together")
+	if u.body.Guest != (len(u.body.Rooms) > 0) || !u.body.Guest && u.body.Until != "" {
+		return shell.Usagef("user invite: give --guest and --room ROOM together, and --until DATE for new guests")
 	}
-	if u.body.Guest {
+	if u.body.Until != "" {
 		if u.body.Until, err = verbs.ParseEnd(u.body.Until); err != nil {
 			return shell.Usagef("user invite: --until %w", err)
 		}
@@ -116,6 +117,7 @@ func (u *userInvite) run(ctx context.Context, args []string) (err error) {
 		return u.report(&foreseen)
 	}
 	if err := u.confirmDomains(); err != nil {
+		u.Warn(foreseen.Warnings...) // --force would confirm a changed end date too
 		return err
 	}
 	request := u.changes.Request(http.MethodPost, u.body, "invitations")

@@ -12,7 +12,7 @@ type Invite struct {
 
 	Guest bool     `json:"guest,omitempty" doc:"the people are guests, who know only their rooms and who is in them"`
 	Rooms []string `json:"rooms,omitempty" doc:"for guests: names or GUIDs of rooms in guest categories"`
-	Until string   `json:"until,omitempty" doc:"for guests: the time at which their access ends"`
+	Until string   `json:"until,omitempty" doc:"for guests: the time at which their access ends; default: it stays"`
 }
 
 // Invitations is the answer to POST /invitations.
@@ -21,7 +21,7 @@ type Invitations struct {
 	Provider string          `json:"provider,omitempty" doc:"the single sign-on provider, if the links lead there"`
 	People   []Invitee       `json:"people" doc:"in the order of the list, with its bad lines"`
 	Outside  []OutsideDomain `json:"outside" doc:"the domains that the field domains must confirm"`
-	Warnings []string        `json:"warnings,omitempty" doc:"for people: who may be refused, or have two accounts"`
+	Warnings []string        `json:"warnings,omitempty" doc:"for people: new end dates, likely refusals, two accounts"`
 	BadLines string          `json:"bad_lines,omitempty" doc:"the bad lines with their header rows, to be corrected"`
 }
 

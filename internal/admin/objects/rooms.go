@@ -107,7 +107,7 @@ func Rooms(env *Env) *Resource[chat.Room, Room, RoomChange, *RoomChange] {
 			if category, _ := s.Category(info.Category); category.Info.Guests && c.Privacy == nil {
 				info.Privacy = event.PrivacySecret
 			}
-			access, err := c.access(s, "")
+			access, err := c.access(s, "", info.Category)
 			return &chat.CreateRoom{Info: info, Access: access}, err
 		},
 		Made: func(_ *chat.State, _ *RoomChange, out chat.Result) string { return string(out.Room) },
@@ -116,7 +116,7 @@ func Rooms(env *Env) *Resource[chat.Room, Room, RoomChange, *RoomChange] {
 			if err != nil {
 				return nil, err
 			}
-			access, err := c.access(s, r.ID)
+			access, err := c.access(s, r.ID, info.Category)
 			return &chat.ChangeRoom{ID: r.ID, Info: info, Access: access, Revision: revision}, err
 		},
 		Drop: func(r chat.Room, _ url.Values) (chat.Command, error) { return &chat.RemoveRoom{ID: r.ID}, nil },
@@ -405,7 +405,7 @@ func (c *RoomChange) apply(s *chat.State, i event.RoomInfo) (event.RoomInfo, err
 }
 
 // access returns the roles that a change alters. id is "" for a room that is about to be created.
-func (c *RoomChange) access(s *chat.State, id event.RoomID) ([]event.Access, error) {
+func (c *RoomChange) access(s *chat.State, id event.RoomID, category event.CategoryID) ([]event.Access, error) {
 	var edits []chat.RoleEdit
 	for _, l := range []struct {
 		field  string
@@ -427,11 +427,28 @@ func (c *RoomChange) access(s *chat.State, id event.RoomID) ([]event.Access, err
 		}
 		list, err := l.change.principals(s, old)
 		if err != nil {
+			return nil, InField(l.field, askForInvitation(s, category, err))
+		}
+		added, err := (&ListChange{Add: l.change.Add}).principals(s, nil)
+		if err != nil {
 			return nil, InField(l.field, err)
 		}
-		edits = append(edits, chat.RoleEdit{Role: l.role, All: true, Add: list})
+		added = slices.DeleteFunc(added, func(p event.Principal) bool { // a removal wins
+			return !s.IsGuest(p) || !slices.Contains(list, p)
+		})
+		edits = append(edits,
+			chat.RoleEdit{Role: l.role, All: true, Add: list}, chat.RoleEdit{Role: l.role, Add: added})
 	}
 	return s.EditRoles(id, edits), nil
+}
+
+// askForInvitation replaces the refusal of an unknown address in a guest category by one that says who can invite.
+func askForInvitation(s *chat.State, id event.CategoryID, err error) error {
+	category, _ := s.Category(id)
+	if refusal := chat.AsRefusal(err); category.Info.Guests && refusal.Code == chat.CodeNotFound {
+		return cmp.Or(s.CheckInvited(refusal.Principal, s.At()), err)
+	}
+	return err
 }
 
 // ShowRoom converts a room for the API.

@@ -23,7 +23,15 @@ type Recipient struct {
 	Address  string
 	Language Language
 
-	GuestUntil event.Time // for an invitation: the end of a guest's access; 0 for staff
+	Guest Guest // for an invitation; zero for staff
+}
+
+// Guest is what an invitation tells a guest.
+type Guest struct {
+	Until       event.Time // the end of the access
+	Rooms       []string   // their names; may be empty
+	Inviter     string     // a display name; may be empty
+	HasPassword bool       // so the link is only for a guest who has forgotten it
 }
 
 // To returns a recipient with some preferences. fallback is for somebody who has never used the web client.

@@ -41,8 +41,9 @@ func TestEveryMailIsTranslated(t *testing.T) {
 			continue
 		}
 		for n := 1; n <= 2; n++ {
+			guest := Guest{Until: 1, Rooms: []string{"4"}, Inviter: "5", HasPassword: n == 1}
 			samples := map[reflect.Kind]any{reflect.Interface: t.Context(), reflect.String: "3", reflect.Int: n,
-				reflect.Bool: n == 1, reflect.Struct: Recipient{"ann@mail.test", arabic, 1}}
+				reflect.Bool: n == 1, reflect.Struct: Recipient{"ann@mail.test", arabic, guest}}
 			var arguments []reflect.Value
 			for parameter := range write.Type().Ins() {
 				arguments = append(arguments, reflect.ValueOf(samples[parameter.Kind()]))

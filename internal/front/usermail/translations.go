@@ -18,6 +18,22 @@ var translations = map[string]map[Language]string{
 		german: "Der Link ist 7 Tage gültig und funktioniert einmal.",
 		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة 7 أيام.",
 	},
+	"You are a guest in the chat of %s. Sign in with your password:": {
+		german: "Sie sind Gast im Chat von %s. Melden Sie sich mit Ihrem Passwort an:",
+		arabic: "أنت ضيف في دردشة %s. سجّل الدخول بكلمة المرور الخاصة بك:",
+	},
+	"If you have forgotten it, open this link to choose a new one:": {
+		german: "Falls Sie es vergessen haben, öffnen Sie diesen Link, um ein neues zu wählen:",
+		arabic: "إذا نسيتها، فافتح هذا الرابط لاختيار كلمة مرور جديدة:",
+	},
+	"Invited by: %s": {
+		german: "Eingeladen von: %s",
+		arabic: "صاحب الدعوة: %s",
+	},
+	"Your rooms: %s": {
+		german: "Ihre Räume: %s",
+		arabic: "غرفك: %s",
+	},
 	"Your access as a guest ends at %s UTC.": {
 		german: "Ihr Zugang als Gast endet am %s UTC.",
 		arabic: "ينتهي وصولك بصفتك ضيفًا في %s بالتوقيت العالمي المنسق.",

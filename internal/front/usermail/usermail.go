@@ -63,11 +63,23 @@ type Sender struct {
 func (s *Sender) SendInvitation(ctx context.Context, to Recipient, link string) error {
 	paragraphs := []string{
 		to.say("You have an account in the chat of %s. Open this link to choose your password:", s.Organisation),
-		link,
-		to.say("The link works once, for 7 days."),
 	}
-	if to.GuestUntil != 0 {
-		end := to.GuestUntil.UTC().Format("2006-01-02 15:04")
+	if to.Guest.HasPassword {
+		paragraphs = []string{
+			to.say("You are a guest in the chat of %s. Sign in with your password:", s.Organisation),
+			s.PageURL() + "/",
+			to.say("If you have forgotten it, open this link to choose a new one:"),
+		}
+	}
+	paragraphs = append(paragraphs, link, to.say("The link works once, for 7 days."))
+	if to.Guest.Inviter != "" {
+		paragraphs = append(paragraphs, to.say("Invited by: %s", to.Guest.Inviter))
+	}
+	if len(to.Guest.Rooms) > 0 {
+		paragraphs = append(paragraphs, to.say("Your rooms: %s", strings.Join(to.Guest.Rooms, ", ")))
+	}
+	if to.Guest.Until != 0 {
+		end := to.Guest.Until.UTC().Format("2006-01-02 15:04")
 		paragraphs = append(paragraphs, to.say("Your access as a guest ends at %s UTC.", end))
 	}
 	return s.invite(ctx, to, paragraphs...)

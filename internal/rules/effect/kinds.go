@@ -82,6 +82,9 @@ const (
 	LiftBan         Kind = "lift_ban" // a grant that allows chat replaces or overrides one that forbids it
 )
 
+// ChangeGuestEnd is another end date for a guest, as a side effect of an invitation or an import.
+const ChangeGuestEnd Kind = "change_guest_end"
+
 // Edit is a change of an object that is harmless by itself. If it lowers coverage, another effect says so.
 const Edit Kind = "edit"
 
@@ -186,6 +189,7 @@ var rules = map[Kind]rule{
 	DeclareBot:      {0, always, always, "declaring a bot account"},
 	EndApprovals:    {0, always, always, "turning approvals off"},
 	LiftBan:         {needsForce, never, never, ""},
+	ChangeGuestEnd:  {needsForce, never, never, ""},
 
 	Edit: {0, never, never, ""},
 	"":   {0, never, never, ""},

@@ -15,6 +15,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory"
 	"parley/webfront/internal/tickets"
 )
 
@@ -123,8 +124,7 @@ func (m *invitationMail) attempt(ctx context.Context) error {
 		return nil
 	}
 	to := usermail.To(m.owed.To, st.Preferences(user), usermail.Language(m.owed.Language))
-	account, _ := st.User(user)
-	to.GuestUntil = account.Info.GuestUntil
+	to.Guest = guestOf(st, &m.owed)
 	var err error
 	if m.owed.Provider {
 		err = v.Sender.SendProviderInvitation(ctx, to, v.Provider, tickets.ProviderLink(v.Sender.PageURL()))
@@ -147,6 +147,26 @@ func (m *invitationMail) attempt(ctx context.Context) error {
 		return err
 	}
 	return nil
+}
+
+// guestOf returns what an invitation tells a guest. It names the inviter only if the guest may know of that person.
+func guestOf(st *chat.State, owed *chat.OwedInvitation) (guest usermail.Guest) {
+	if !st.IsGuest(owed.User) {
+		return guest
+	}
+	account, _ := st.User(owed.User)
+	guest.Until, guest.HasPassword = account.Info.GuestUntil, !directory.NoSecret(&account.Secret)
+	for room := range st.RoomsOfGuest(owed.User) {
+		if room.Info.Direct == 0 {
+			guest.Rooms = append(guest.Rooms, room.Info.Name)
+		}
+	}
+	slices.Sort(guest.Rooms)
+	by, _ := st.Author(owed.By, owed.At)
+	if inviter, exists := st.User(by); exists && st.KnownToGuest(owed.User)(by) {
+		guest.Inviter = inviter.Info.DisplayName
+	}
+	return guest
 }
 
 // renewLink issues a link, unless that of an earlier attempt is still good.

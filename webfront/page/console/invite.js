@@ -40,7 +40,13 @@ export async function invite(text, guestTerms) {
 }
 
 /** @param {any} user gets an invitation of the kind that fits the account */
-export const inviteAgain = (user) => invite(plain(user.user), user.guest_until ? {} : undefined);
+export async function inviteAgain(user) {
+  if (!user.guest_until) {
+    return invite(plain(user.user));
+  }
+  const rooms = await get("/rooms", { member: user.user, direct: "false", list_size: "1" });
+  return invite(plain(user.user), { rooms: rooms.map((/** @type {{id: string}} */ room) => room.id) });
+}
 
 /**
  * withGuestRequests makes the page of users open the dialog for the link in a manager's request for a guest.
@@ -55,7 +61,7 @@ export function withGuestRequests(page) {
     }
     remember(["users"]);
     await page.show({ ...view, query: new URLSearchParams() });
-    return invite(person, { room, until });
+    return invite(person, { rooms: [room], until });
   };
   return { ...page, show };
 }

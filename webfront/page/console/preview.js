@@ -2,6 +2,7 @@
 
 import { button, el } from "../client/base/dom.js";
 import { dialog } from "../client/base/parts.js";
+import { changesEndDate } from "../client/people/guestfields.js";
 import { effectView } from "./effect.js";
 import { formDialog } from "./form.js";
 import { warningBanner } from "./keptsearches.js";
@@ -24,10 +25,13 @@ export function confirm(title, verb, ...children) {
 }
 
 /** @param {string} effect such as "erase 3 messages" */
-const lossBanner = (effect) => banner("warn", `This lowers compliance coverage. ${sentence("it would " + effect)}`);
+const lossBanner = (effect) =>
+  banner("warn", (changesEndDate(effect) ? "" : "This lowers compliance coverage. ") + sentence("it would " + effect));
 
 dialogs.confirmLoss = (effects) =>
-  confirm("Make this change, and accept the loss?", "Accept the loss", ...effects.map(lossBanner));
+  effects.every(changesEndDate)
+    ? confirm("Change the end of the access?", "Change the end", ...effects.map(lossBanner))
+    : confirm("Make this change, and accept the loss?", "Accept the loss", ...effects.map(lossBanner));
 
 /** The warnings of changes stay below every page until the user dismisses them. */
 dialogs.showWarnings = (warnings) => {

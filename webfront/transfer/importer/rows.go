@@ -72,6 +72,7 @@ func (d *directoryRows) user(p *pass, line uint32, v *exportformat.User) {
 		row.GuestUntil, _ = objects.ParseTime("guest_until", v.GuestUntil)
 		row.GuestUntil = cmp.Or(row.GuestUntil, -1) // the rules refuse that, and name the row; 0 would make a colleague
 		row.Has |= bulk.HasGuestUntil
+		row.Enabled = row.Enabled && row.GuestUntil > p.t.Now() // the access has ended since the export
 	}
 }
 

@@ -106,4 +106,14 @@ func TestAGuestsInvitationSaysWhenTheAccessEnds(t *testing.T) {
 			t.Errorf("only the guest's mail must have the end: %s", text)
 		}
 	}
+
+	pool.MustRun("room", "new", "Support", "--category", "Clients")
+	pool.Admin().Must(`PATCH /users/gina@client.test {"password":%q}`, pooltest.Password)
+	pool.MustRun("user", "invite", "--guest", "--room", "Support", "gina@client.test")
+	pooltest.Until(t, "the second invitation arrives", func() bool { return len(relay.Got()) == 3 })
+	for _, words := range []string{"Sign in with your password", "Your rooms: Deal, Support", "ends at 2199-06-30"} {
+		if text := relay.Got()[2]; !strings.Contains(text, words) {
+			t.Errorf("the invitation to a second room lacks %q: %s", words, text)
+		}
+	}
 }

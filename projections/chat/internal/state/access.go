@@ -49,9 +49,24 @@ func EditRoles(access iter.Seq[event.Access], edits []RoleEdit) []event.Access {
 }
 
 // EditRoles applies edits to the access of a room and returns the entries that change. room is "" for a room that is
-// about to be created.
+// about to be created. A disabled guest keeps the roles, so adding one again changes nothing, but has an entry too: the
+// rules then say why it gives no access.
 func (s *State) EditRoles(room event.RoomID, edits []RoleEdit) []event.Access {
-	return EditRoles(s.Access(room), edits)
+	changes := EditRoles(s.Access(room), edits)
+	for _, edit := range edits {
+		for _, p := range edit.Add {
+			if edit.All || !s.IsGuest(p) || s.Dir.User(p).Info.Enabled {
+				continue
+			}
+			at, isListed := slices.BinarySearchFunc(changes, p, func(a event.Access, p event.Principal) int {
+				return cmp.Compare(a.Principal, p)
+			})
+			if role := s.Role(room, p); !isListed && role != 0 {
+				changes = slices.Insert(changes, at, event.Access{Principal: p, Role: role})
+			}
+		}
+	}
+	return changes
 }
 
 // Access returns the roles that are given in a room, by principal.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/log/event"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
 )
 
@@ -20,6 +21,9 @@ const AllGuests = event.Principal("group:" + GuestGroup)
 
 // RuleGuestConversation is the rule for direct conversations with guests.
 const RuleGuestConversation = "G4"
+
+// RuleGuestInvitation is the rule for people who need an invitation before they can be added to a room.
+const RuleGuestInvitation = "G9"
 
 // HasGuests reports whether the pool has the group of guests, which stays after the last guest.
 func (s *State) HasGuests() bool { return s.Uses(event.Format07) && s.Dir.Group(GuestGroup) != nil }
@@ -44,6 +48,22 @@ func (s *State) CheckGuestDate(user event.Principal, now event.Time) error {
 			user.Address(), refusal.ToSecond(until))
 	}
 	return nil
+}
+
+// CheckInvited refuses a guest whose access has ended, and an address of another domain without an account, as members
+// of a room of a guest category. Both get the same words, because a manager may not know of the account.
+//
+// Rule G9: Only an administrator's invitation adds a new or ended guest to a room.
+func (s *State) CheckInvited(person event.Principal, now event.Time) error {
+	account := s.Dir.User(person)
+	isStranger := account == nil && IsUser(person) && directory.Domain(person) != s.Domain()
+	hasEnded := s.IsGuest(person) && (!account.Info.Enabled || account.Info.GuestUntil <= now)
+	if !isStranger && !hasEnded {
+		return nil
+	}
+	const text = "%[1]s has no guest access; an administrator must invite the guest: " +
+		"`parley user invite --guest --room ROOM --until DATE %[1]s`"
+	return refusal.Refuse(refusal.CodeForbidden, text, person.Address()).Breaks(RuleGuestInvitation, person)
 }
 
 // Guests returns the addresses of all guests, sorted.

@@ -71,14 +71,9 @@ func (q *request) commit(ctx context.Context, v *invitation) error {
 // mailWithLink returns the mail of an invitation that the audit log does not have. It outlives the request.
 func (q *request) mailWithLink(v *invitation, link string) usermail.Mail {
 	server, user, mailbox, language, provider := q.server, v.User, v.MailTo, q.language, q.out.Provider
-	var guestUntil event.Time
-	if q.guests != nil {
-		guestUntil = q.guests.until
-	}
 	send := func(ctx context.Context) (err error) {
 		st := server.Pool.State()
 		to := usermail.To(mailbox, st.Preferences(user), language)
-		to.GuestUntil = guestUntil
 		switch {
 		case st.Offset() >= v.committed && !v.linkWorks(st):
 			v.ownMail.Store(&mailEnd{outcome: event.InvitationReplaced})

@@ -1,6 +1,7 @@
 package invite
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,7 +18,7 @@ import (
 // guestTerms are the rooms and the end date of the guests in a list.
 type guestTerms struct {
 	rooms []event.RoomID
-	until event.Time
+	until event.Time // 0: each guest keeps the end date
 }
 
 // readGuestTerms sets them if the people of the request are guests.
@@ -27,12 +28,15 @@ func (q *request) readGuestTerms(in *adminapi.Invite) (err error) {
 		return chat.Refuse(chat.CodeInvalid, "rooms and until are only for guests").InField("guest")
 	case !in.Guest:
 		return nil
-	case len(in.Rooms) == 0 || in.Until == "" || in.List == "":
-		return chat.Refuse(chat.CodeInvalid, "guests need their mail addresses, a room and an end date")
+	case len(in.Rooms) == 0 || in.List == "":
+		return chat.Refuse(chat.CodeInvalid, "guests need their mail addresses and a room")
 	}
 	st, terms := q.server.Pool.State(), new(guestTerms)
-	if terms.until, err = objects.ParseTime("until", in.Until); err != nil {
-		return err
+	if in.Until != "" {
+		if terms.until, err = objects.ParseTime("until", in.Until); err != nil {
+			return err
+		}
+		terms.until = cmp.Or(terms.until, -1) // the start of 1970 is a past date too
 	}
 	for _, name := range in.Rooms {
 		room, err := objects.FindRoom(st, name)
@@ -62,8 +66,19 @@ func (q *request) separateGuests(st *chat.State, person *adminapi.Invitee) {
 	}
 }
 
-func (g *guestTerms) admission(person *adminapi.Invitee) chat.Command {
-	return &chatcmd.AdmitGuest{User: person.User, Name: person.Name, Until: g.until, Rooms: g.rooms}
+// admission returns the command for a guest with an end date, which is 0 if the guest has no account yet.
+func (g *guestTerms) admission(person *adminapi.Invitee, end event.Time) chat.Command {
+	return &chatcmd.AdmitGuest{User: person.User, Name: person.Name, Until: cmp.Or(g.until, end), Rooms: g.rooms}
+}
+
+// endWarnings says which end dates the invitations change.
+func (q *request) endWarnings() (warnings []string) {
+	for _, v := range q.invitations {
+		if v.endChange != "" {
+			warnings = append(warnings, "the invitation's effect is to "+v.endChange)
+		}
+	}
+	return warnings
 }
 
 // historiesForGuests says, by domain, of which rooms the invited guests get earlier messages. after has the guests.

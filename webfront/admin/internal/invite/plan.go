@@ -14,6 +14,7 @@ import (
 	"parley/internal/front/access/logins"
 	"parley/internal/front/access/whois"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -28,6 +29,7 @@ type invitation struct {
 	mailbox    string // of the account, even if no mail is sent
 	toProvider bool   // the link leads to single sign-on, and sets no password
 	commands   []chat.Command
+	endChange  string // the words of the effect on a guest's end date, if there is one
 	// isOwed says that the audit log has the invitation, or will after the commands. The leader then makes the link.
 	isOwed bool
 	ticket *tickets.Ticket // of a password link that the last command issues
@@ -84,7 +86,7 @@ func (q *request) plan(ctx context.Context, in *adminapi.Invite) (err error) {
 	if len(q.unforced) > 0 {
 		return chat.RefuseUnforced(q.origin.By, q.unforced)
 	}
-	q.out.Warnings = slices.Concat(q.out.Warnings, q.providerWarnings(), q.duplicateWarnings(scratch))
+	q.out.Warnings = slices.Concat(q.out.Warnings, q.endWarnings(), q.providerWarnings(), q.duplicateWarnings(scratch))
 	q.out.Outside, err = q.outsideDomains(ctx, scratch)
 	return err
 }
@@ -163,8 +165,7 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 	v.mailbox = directory.Mailbox(info.Email)
 	switch {
 	case q.guests != nil:
-		info.GuestUntil = q.guests.until
-		v.commands = append(v.commands, q.guests.admission(person))
+		v.commands = append(v.commands, q.guests.admission(person, info.GuestUntil))
 	case !exists:
 		localPart, _, _ := strings.Cut(person.User.Address(), "@")
 		info.DisplayName, info.Enabled = cmp.Or(person.Name, localPart), true
@@ -176,7 +177,7 @@ func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation 
 	if q.byMail {
 		person.MailTo = info.Email
 	}
-	v.toProvider = q.leadsToProvider(&info)
+	v.toProvider = q.guests == nil && q.leadsToProvider(&info)
 	for in := range st.SignIns(person.User) {
 		if v.toProvider && in.Door == event.DoorLink { // an earlier invitation, which would be a way round the provider
 			v.commands = append(v.commands, &chat.SignOut{User: person.User, ID: string(in.SignIn)})
@@ -225,6 +226,11 @@ func (q *request) try(before *chat.State, v *invitation) (*chat.State, error) {
 		}
 		if err != nil {
 			return nil, err
+		}
+		for _, e := range decision.Effects {
+			if e.Kind == effect.ChangeGuestEnd {
+				v.endChange = e.What
+			}
 		}
 		if err := st.FoldDrafts(decision.Events, env.At); err != nil {
 			return nil, err

@@ -18,7 +18,11 @@ import (
 // A sign-in is in the room state (chat.SignedIn), so every node knows it, and its end signs the browser out everywhere.
 // The log has the hash of the token only.
 
-func notEnabled(user event.Principal) error {
+func notEnabled(st *chat.State, user event.Principal) error {
+	if account, _ := st.User(user); st.IsGuest(user) && !account.Info.Enabled {
+		const text = "the guest access of %s has ended: ask your host for a new invitation"
+		return chat.Refuse(chat.CodeForbidden, text, user.Address()).Breaks("G5", user)
+	}
 	return chat.Refuse(chat.CodeForbidden, "%s may not use persistent chat: ask an administrator", user.Address()).Breaks("R15", user)
 }
 
@@ -77,7 +81,7 @@ func (s *Service) begin(
 	t := Ticket{User: user, Token: tickets.New(user).Token}
 	if !st.Enabled(user) {
 		s.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
-		return t, notEnabled(user)
+		return t, notEnabled(st, user)
 	}
 	if err := st.CheckOpen(user); err != nil {
 		return t, err

@@ -5,7 +5,7 @@ import { compare, say } from "../languages/words.js";
 
 /**
  * @typedef {{id: string, name: string}} GuestRoom
- * @typedef {{room?: string, until?: string}} Terms the id of a room, and a date
+ * @typedef {{rooms?: string[], until?: string}} Terms the ids of rooms, and a date
  */
 
 /** @param {string} text @param {HTMLElement} field */
@@ -22,6 +22,9 @@ export function lastDayInput(value) {
  * @param {string} date
  */
 export const endOfDay = (date) => date + "T23:59:59Z";
+
+/** @param {string} effect of the code "needs_force" @returns {boolean} it is no loss of coverage */
+export const changesEndDate = (effect) => effect.startsWith("change the end date of the guest ");
 
 /**
  * findGuestRooms returns the rooms to which guests can be invited.
@@ -43,12 +46,18 @@ export async function findGuestRooms(get) {
  */
 export function guestFields(rooms, terms) {
   const asGuests = el("input", { type: "checkbox", checked: Boolean(terms) });
-  const options = rooms.map(({ id, name }) => el("option", { value: id, selected: id === terms?.room }, name));
+  const chosen = terms?.rooms ?? [];
+  const multiple = chosen.length > 1;
+  const options = rooms.map(({ id, name }) => el("option", { value: id, selected: chosen.includes(id) }, name));
   const none = el("option", { value: "" }, say("Choose a room")); // also if the requested room is gone
-  const room = el("select", { id: "guest-room", required: true }, none, ...options);
+  const room = el("select", { id: "guest-room", required: true, multiple }, !multiple && none, ...options);
   const until = lastDayInput(terms?.until);
+  until.required = false;
+  until.setAttribute("aria-describedby", "guest-until-help");
+  const untilField = labelled(say("Last day of access"), until);
+  untilField.append(el("small", { id: "guest-until-help" }, say("Without a date, a present guest keeps theirs.")));
   const choice = el("label", { class: "check", hidden: rooms.length === 0 }, asGuests, say("Invite as guests"));
-  const details = [labelled(say("Room"), room), labelled(say("Last day of access"), until)];
+  const details = [labelled(say("Room"), room), untilField];
   const showDetails = () => {
     details.forEach((field) => (field.hidden = !asGuests.checked));
     room.disabled = !asGuests.checked;
@@ -56,6 +65,11 @@ export function guestFields(rooms, terms) {
   };
   asGuests.addEventListener("change", showDetails);
   showDetails();
-  const read = () => (asGuests.checked ? { guest: true, rooms: [room.value], until: endOfDay(until.value) } : {});
+  const readTerms = () => ({
+    guest: true,
+    rooms: [...room.selectedOptions].map((option) => option.value),
+    ...(until.value && { until: endOfDay(until.value) }),
+  });
+  const read = () => (asGuests.checked ? readTerms() : {});
   return { parts: [choice, ...details], read, isComplete: () => room.checkValidity() && until.checkValidity() };
 }

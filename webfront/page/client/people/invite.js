@@ -3,7 +3,7 @@
 import { ask, Refusal } from "../server/api.js";
 import { el } from "../base/dom.js";
 import { sure } from "../base/parts.js";
-import { findGuestRooms } from "./guestfields.js";
+import { changesEndDate, findGuestRooms } from "./guestfields.js";
 import { inviteDialog } from "./invitedialog.js";
 import { say } from "../languages/words.js";
 
@@ -15,10 +15,10 @@ const patience = 30 * 60_000; // for the mails of a long list
 function confirmLoss(effects) {
   const text = effects.map((effect) => `It would ${effect}.`).join(" ");
   const detail = el("span", { lang: "en", dir: "ltr" }, text);
-  return sure(say("Invite them, although this lowers compliance coverage?"), say("Invite them"), {
-    detail,
-    danger: true,
-  });
+  const question = effects.every(changesEndDate)
+    ? say("Invite them, and change the end of their access?")
+    : say("Invite them, although this lowers compliance coverage?");
+  return sure(question, say("Invite them"), { detail, danger: true });
 }
 
 /**

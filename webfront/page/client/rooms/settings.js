@@ -12,7 +12,7 @@ import { confirmDiscard } from "../base/confirmdiscard.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
- * @typedef {{principal: string, kind: string, name: string, guest?: boolean}} Who
+ * @typedef {{principal: string, kind: string, name: string, guest?: boolean, disabled?: boolean}} Who
  * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
  *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number,
  *   group_mentions: boolean, add_in: string, for_guests?: boolean}} Details
@@ -44,6 +44,9 @@ function person({ principal, name, guest }) {
   const address = principal.replace(/^sip:/u, "");
   return { address, name: name || (address === "*" ? say("Everybody") : address), guest };
 }
+
+/** @param {string} name */
+const needsInvitation = (name) => say("{0} has no guest access. An administrator must send an invitation.", name);
 
 /** @param {Choice[]} addIns @param {string} [chosen] the name of the room's add-in */
 function addInField(addIns, chosen) {
@@ -135,11 +138,13 @@ function fields(me, places, addIns, old, consolePath) {
           ...(old && { disabled: disabled.checked, revision: old.revision }),
         }
       : null;
+  const endedGuests = old?.members.filter((who) => who.guest && who.disabled) ?? [];
   const newGuest =
     old?.for_guests &&
     el(
       "div",
       {},
+      ...endedGuests.map((who) => el("p", { class: "dim" }, needsInvitation(person(who).name))),
       button(say("Ask for a guest"), () => askForGuest(old, consolePath)),
     );
   const people = [privacy, forGuests, members.view, newGuest];
@@ -231,6 +236,7 @@ function refused(e, me) {
     G3: say("A room with guests must be secret, name its members, and have no guest as a manager."),
     G6: say("{0} would be in rooms on both sides of an information barrier.", who),
     G7: say("Guests can read all earlier messages and files of this room."),
+    G9: needsInvitation(who),
     R1: say("{0} has no access to this category.", who),
     R5: say("{0} is a presenter and must be a member too.", who),
     R13: say("Somebody else has changed the room. Close this form and open it again."),

@@ -18,6 +18,7 @@ const known = () => {
   const change = say("Your password has expired. Change it on your computer first.");
   return {
     G4: say("Guests can talk only to people who share a room with them."),
+    G5: say("Your access as a guest has ended."),
     I4: say("This code or passkey answer was used before. Each works once."),
     I6: say("Your organisation requires a second factor."),
     I8: say("Sign in again to change your second factors."),

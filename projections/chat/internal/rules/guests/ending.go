@@ -114,21 +114,25 @@ func (d Decider) refuseConnection(next *state.State, guest event.Principal, conn
 		guest.Address(), next.WallsIn(connected)[0].Info.Name)
 }
 
-// CheckReturn refuses a change of a guest's account that seems to restore the access, but would not. Invitations and
-// imports do not come here, because they give rooms after the account.
-func (d Decider) CheckReturn(guest event.Principal, next *event.UserInfo) error {
+// CheckNewTerms refuses a change of a guest's account that sets a past date, or that seems to restore the access, but
+// would not. Invitations and imports do not come here, because they give rooms after the account.
+func (d Decider) CheckNewTerms(guest event.Principal, next *event.UserInfo) error {
 	if !d.State.IsGuest(guest) || next.GuestUntil == 0 {
 		return nil
 	}
 	old := &d.State.Dir.User(guest).Info
 	isOver, hasNewDate := next.GuestUntil <= d.Env.At, next.GuestUntil != old.GuestUntil
 	switch {
-	case next.Enabled && isOver && !hasNewDate: // the account may be enabled for a moment longer
+	case isOver && hasNewDate:
+		const text = "the end date %s has passed; to end the access now, run `parley user disable %s`"
+		return refusal.Refuse(refusal.CodeInvalid, text, refusal.ToSecond(next.GuestUntil), guest.Address()).
+			InField("guest_until")
+	case next.Enabled && isOver: // the account may be enabled for a moment longer
 		return refuseEnded(d.State, guest, "ended at "+refusal.ToSecond(next.GuestUntil))
 	case old.Enabled:
 	case next.Enabled && !hasRoom(d.State, guest):
 		return refuseEnded(d.State, guest, "ended with the last room")
-	case !next.Enabled && hasNewDate && !isOver:
+	case !next.Enabled && hasNewDate:
 		return refuseEnded(d.State, guest, "has ended, and a new date alone does not restore it")
 	}
 	return nil

@@ -159,6 +159,9 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 		info.FileQuota, info.ImportedID = 0, ""
 		access = withManager(access, d.By)
 	}
+	if err := d.checkInvited(id, &info, access, c.Imported); err != nil {
+		return rules.Decision{}, err
+	}
 	if err := d.checkAccess(id, &info, cat, access, c.Restores); err != nil {
 		return rules.Decision{}, err
 	}
@@ -245,6 +248,9 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	if err := d.checkRoom(c.ID, &info, r.Info.AddIn); err != nil {
 		return rules.Decision{}, err
 	}
+	if err := d.checkInvited(c.ID, &info, c.Access, c.Imported); err != nil {
+		return rules.Decision{}, err
+	}
 	if err := d.checkAccess(c.ID, &info, cat, c.Access, c.Restores); err != nil {
 		return rules.Decision{}, err
 	}
@@ -272,6 +278,22 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 		out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
 	}
 	return out, err
+}
+
+// checkInvited refuses roles for people who need an invitation as guests first. An import gives the roles of the past.
+func (d Decider) checkInvited(id event.RoomID, info *event.RoomInfo, access []event.Access, imported bool) error {
+	if imported || info.Direct != 0 || !d.State.CategoryTable.Get(info.Category).Info.Guests {
+		return nil
+	}
+	for _, a := range access {
+		if losesRole := d.State.Role(id, a.Principal)&^a.Role != 0; a.Role == 0 || losesRole {
+			continue
+		}
+		if err := d.State.CheckInvited(a.Principal, d.Env.At); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // RuleGuestHistory is the rule for earlier messages and guests.
