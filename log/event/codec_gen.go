@@ -1896,6 +1896,7 @@ func (m *PoolRecovered) code(c *wire.Coder) {
 	wire.Uint(c, 7, &m.Timeline)
 	c.Bool(8, &m.Closed)
 	c.Bool(9, &m.RolledBack)
+	c.Bool(10, &m.SignedOut)
 }
 
 func (m *PoolResumed) code(c *wire.Coder) {

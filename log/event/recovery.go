@@ -23,6 +23,8 @@ type PoolRecovered struct {
 	Closed bool `wire:"8" json:",omitempty" since:"v0.5" siem:"send"`
 	// RolledBack says that no node was lost, but the pool was on an old copy of its data.
 	RolledBack bool `wire:"9" json:",omitempty" since:"v0.5" siem:"send"`
+	// SignedOut says that a restore has ended the sign-ins, tokens, device passwords and links of all but bots.
+	SignedOut bool `wire:"10" json:",omitempty" since:"v0.8" siem:"send"`
 }
 
 func (*PoolRecovered) traits() KindTraits {

@@ -75,7 +75,7 @@ func TestSinceOfFields(t *testing.T) {
 			&ConfigurationSet{Info: ConfigurationInfo{FileQuota: 1}}, &FeedCut{Smaller: true},
 			&Posted{Replaces: Replaced{MessageID: 1}}, &MessageImported{Replaces: Replaced{MessageID: 1}}},
 		"v0.8": {&MessageImported{Reactions: []Reaction{{Bots: []Principal{"sip:build@a.test"}}}},
-			&ConfigurationSet{Info: ConfigurationInfo{DefaultKeepDays: 1}}},
+			&ConfigurationSet{Info: ConfigurationInfo{DefaultKeepDays: 1}}, &PoolRecovered{SignedOut: true}},
 		"v0.5": {
 			&UserChanged{Info: UserInfo{Origin: Origin{PasswordChanged: 1}}},
 			&UserChanged{Info: UserInfo{Origin: Origin{HomeChanged: 1}}},

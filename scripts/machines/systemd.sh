@@ -98,7 +98,7 @@ new_machine second
 on ca 'ip neighbour flush all'
 on second "useradd --system --uid $uid --user-group --home-dir /var/lib/parley --shell /usr/sbin/nologin parley"
 install_package second
-on second "$init --closed --restore /mnt/share/backup --passphrase-file /mnt/share/backup.secret \
+on second "$init --restore /mnt/share/backup --passphrase-file /mnt/share/backup.secret \
     --backup-dir /mnt/share/backup2
   systemctl --quiet enable --now parley" >/dev/null
 prints 'after-the-installation.*after-the-reboot' on second 'parley message get Lobby'

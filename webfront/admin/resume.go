@@ -21,7 +21,7 @@ func (a *API) resumeRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/deletion", Right: roles.PoolRead, Out: adminapi.DeletionStatus{}, Handle: a.getDeletion,
 			Summary: "Whether automatic deletion is paused and why, and whether the pool is closed"},
-		{Method: "POST", Path: "/resume", Right: roles.PoolResume, PreviewRight: roles.PoolChange,
+		{Method: "POST", Path: "/resume", Right: roles.PoolResume, PreviewRight: roles.PoolChange, PerNode: true,
 			In: adminapi.ResumePool{}, Out: adminapi.PoolResumed{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.resume),
 			Summary: "End the pause of automatic deletion, and open a closed pool; what_if shows what is due, " +
@@ -69,6 +69,9 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 		}
 	}
 	if !out.WhatIf {
+		if err := a.refuseUnconfirmedLoss(r.Context(), s, o); err != nil {
+			return err
+		}
 		return a.core.Submit(w, r, o, c, func(done chat.Outcome) error {
 			if out.Opened || len(out.Ended) > 0 || c.Clock != 0 {
 				out.Offset = done.Offset
@@ -93,8 +96,36 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 	}
 	if !mayResume {
 		keepOnlyTotals(&out)
+	} else if out.Lost, err = a.lostByRestore(r.Context(), s); err != nil {
+		return err
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+// lostByRestore returns nil unless a restore pauses the pool.
+func (a *API) lostByRestore(ctx context.Context, s *chat.State) (*adminapi.LostChanges, error) {
+	for _, pause := range s.DeletionPauses() {
+		if pause.Cause == event.PausedByRestore && a.Lost != nil {
+			return a.Lost(ctx, s, pause.Offset)
+		}
+	}
+	return nil, nil
+}
+
+// refuseUnconfirmedLoss keeps a restored pool closed and paused while it is known to lack a protection or an erasure.
+func (a *API) refuseUnconfirmedLoss(ctx context.Context, s *chat.State, o chat.Origin) error {
+	if !o.Unforced {
+		return nil
+	}
+	lost, err := a.lostByRestore(ctx, s)
+	if err != nil || lost == nil || len(lost.Changes) == 0 {
+		return err
+	}
+	var effects []string
+	for _, change := range lost.Changes {
+		effects = append(effects, "go on without this change, which the restore has lost: "+change.What)
+	}
+	return chat.RefuseUnforced(o.By, effects)
 }
 
 // keepOnlyTotals takes the names of rooms and legal holds out of a preview, because operators may not read them.

@@ -119,8 +119,8 @@ func (s *restoreScene) restore(name string) {
 	s.killAll()
 	s.dir = filepath.Join(s.work, name)
 	said := s.offline("backup", "restore", filepath.Join(s.work, "backup"), "--dir", s.dir,
-		"--signing-key", filepath.Join(s.work, "pool", "pool.key"), "--base-port", fmt.Sprint(s.base))
-	for _, advice := range []string{"parley feed resume", "No backup is scheduled", "parley user sign-out-all"} {
+		"--signing-key", filepath.Join(s.work, "pool", "pool.key"), "--base-port", fmt.Sprint(s.base), "--closed=false")
+	for _, advice := range []string{"parley feed resume", "No backup is scheduled", "of the bot robot@contoso.test"} {
 		if !strings.Contains(said, advice) {
 			s.t.Errorf("the restore does not say %q:\n%s", advice, said)
 		}
@@ -258,17 +258,22 @@ func TestClientsOutliveRestore(t *testing.T) {
 	s.client = &http.Client{Transport: &http.Transport{TLSClientConfig: insecure}}
 	bob := openLate(t, p, s.front())
 	bob.quiet = true // the browser reports each lost connection
-	bob.click(`//button[.="Bob"]`)
-	bob.click(lobby)
-	bob.find(`//h1[.="Lobby"]`)
+	signIn := func() {
+		bob.click(`//button[.="Bob"]`)
+		bob.click(lobby)
+		bob.find(`//h1[.="Lobby"]`)
+	}
+	signIn()
 	var room struct{ Room string }
 	if err := json.Unmarshal([]byte(p.verb(t, "room", "get", "Lobby", "--json")), &room); err != nil {
 		t.Fatal(err)
 	}
 	s.lobby = room.Room
+	p.verb(t, "user", "new", "robot", "--bot", "--password", "correct-horse") // a restore ends the tokens of people
+	p.verb(t, "room", "set", "Lobby", "--members-add", "robot")
 	var issued struct{ Token string }
 	s.eventually("a token", func() error {
-		return s.postJSON("https://alice:parley@"+s.https(0)+"/bots/v1/rooms/Lobby/token", "", &issued)
+		return s.postJSON("https://robot:correct-horse@"+s.https(0)+"/bots/v1/rooms/Lobby/token", "", &issued)
 	})
 	s.token = issued.Token
 	p.verb(t, "feed", "set", "journal", "--adapter", "jsonl", "--option", "dir="+s.archive, "--every", "1s")
@@ -297,12 +302,14 @@ func TestClientsOutliveRestore(t *testing.T) {
 		return inPool
 	}
 	check("lost too", everPosted)
-	bob.enter(box, "a draft")
 
 	s.restore("first")
+	signIn()
 	check("restored", kept)
 	s.restore("second")
+	signIn()
 	inPool := check("restored again", kept)
+	bob.enter(box, "a draft")
 
 	// n1 is stopped, the others go on, and then their disks are lost.
 	s.kill(0)

@@ -3,6 +3,7 @@ package whole
 // This file has what happens to a pool as a whole, and what its operators do.
 
 import (
+	"crypto/sha256"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -131,7 +132,27 @@ func restoreBackup(w *world) {
 	w.losePool()
 	w.pool = lost.Restore(backup, "--signing-key", filepath.Join(lost.Dir, "pool.key"))
 	w.pool.Start()
+	if w.pool.OldestProgram() == w.pool.NewestProgram() {
+		w.checkRestoreAdmitsNobody()
+	}
+	w.issueOfficerTokenAgain(w.pool)
 	w.finishRestore()
+}
+
+// checkRestoreAdmitsNobody tries a token from before the restore, and asks whether the pool is closed.
+func (w *world) checkRestoreAdmitsNobody() {
+	if reply := w.pool.WithToken(pooltest.AdminAPI, w.officerToken).Do("GET /self"); reply.OK() {
+		w.report("answers", "a person's token outlives a restore", "%v", reply)
+	}
+	if status := pooltest.Decode[struct{ Closed bool }](w.t, w.pool.Admin().Do("GET /deletion")); !status.Closed {
+		w.report("answers", "a restored pool is open", "before `pool resume`")
+	}
+}
+
+// issueOfficerTokenAgain is refused after a restore by the previous release, which keeps the token.
+func (w *world) issueOfficerTokenAgain(restored *pooltest.Pool) {
+	hash := sha256.Sum256([]byte(w.officerToken))
+	restored.Admin().Do(`POST /admin-tokens {"admin":%q,"sha256":"%x"}`, officerAddress, hash)
 }
 
 func (w *world) losePool() {

@@ -86,7 +86,7 @@ func (w *world) restoreFromSpare(old *pooltest.Pool, options ...string) *pooltes
 	defer w.watchBackups()()
 	lifetime := &scope{TB: w.t, result: w.result}
 	defer lifetime.end()
-	options = append(options, "--json", "--signing-key", filepath.Join(old.Dir, "pool.key"))
+	options = append(options, "--json", "--closed=false", "--signing-key", filepath.Join(old.Dir, "pool.key"))
 	ordinary := old.For(lifetime).Restore(w.spare.backup, options...)
 	restored := old.Restore(w.spare.backup, append(options, "--prepared", w.spare.prepared)...)
 	w.compareWithOrdinaryRestore(restored, ordinary)
@@ -102,6 +102,7 @@ func tryPreparedRestore(w *world) {
 	trial := w.restoreFromSpare(w.pool.For(lifetime), "--trial")
 	indexed := w.indexedWords(trial)
 	trial.Start()
+	w.issueOfficerTokenAgain(trial)
 	w.searchAndExportAtOnce(trial, trial.SignedIn(w.people[1].name), indexed)
 	w.prepare(erased)
 }
@@ -114,6 +115,7 @@ func restorePrepared(w *world) {
 	w.pool = w.restoreFromSpare(w.pool)
 	indexed := w.indexedWords(w.pool)
 	w.pool.Start()
+	w.issueOfficerTokenAgain(w.pool)
 	w.reconnect()
 	w.searchAndExportAtOnce(w.pool, w.people[1].browser, indexed)
 	w.finishRestore()

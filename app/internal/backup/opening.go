@@ -15,17 +15,17 @@ import (
 	"parley/raftnode"
 )
 
-// opening returns the first batch of the new history. It records the restore, replaces the key that signs checkpoints,
-// and pauses the compliance feeds: they would write to where those of the old pool write. It also raises an older
-// format, which has no timelines and cannot pause automatic deletion, and widens legal holds as the end of an upgrade
-// does. No leader dates this batch, so it records a leap of the clock itself.
+// opening returns the first batch of the new history. It records the restore, ends people's credentials, replaces the
+// key that signs checkpoints, and pauses the compliance feeds: they would write to where those of the old pool write.
+// It also raises an older format, which has no timelines and cannot pause automatic deletion, and widens legal holds as
+// the end of an upgrade does. No leader dates this batch, so it records a leap of the clock itself.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
 	logTime := max(at, r.State.LogTime()+1)
 	r.IDFloor = r.State.NextIDFloor(event.Time(now.UnixNano()))
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
 	r.Timeline = event.NextTimeline(r.State.Timeline(), event.Time(now.UnixNano()), mathrand.Uint64())
-	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed
+	recovered.Timeline, recovered.Closed, recovered.SignedOut = r.Timeline, r.Closed, true
 	whyPaused := "the pool was restored from a backup; resume the feed unless this is only a trial"
 	if r.Trial {
 		recovered.Reason += asTrial
@@ -49,6 +49,7 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: whyPaused})
 		}
 	}
+	events = append(events, r.revokeTokens(event.Time(now.UnixNano()))...)
 	if !r.State.Uses(event.NewestFormat) {
 		events = append(events, &event.FormatRaised{Format: event.NewestFormat})
 	}

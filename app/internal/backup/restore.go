@@ -46,6 +46,8 @@ type Restored struct {
 
 	Settings Settings
 
+	ValidTokens []string // in words; all other tokens have ended
+
 	IDFloor uint64 // new messages get higher ids
 
 	Timeline uint64 // of the new pool

@@ -65,6 +65,12 @@ func (a *app) lostInCopy(ctx context.Context, data string) error {
 		a.printChanges(r.Changes)
 		a.Say("The pool lacks %s and %s of this copy.", plain.Count(len(r.Changes), "change"),
 			plain.Count(r.Messages, "message"))
+		for _, t := range r.Timelines {
+			a.Say("The copy ends at %s. Later changes are not listed.", t.LastAt)
+		}
+		if len(r.Timelines) == 0 {
+			a.Say("The pool has every event of this copy, so the copy cannot show what was lost later.")
+		}
 		if r.Messages > 0 {
 			a.Say("Show the messages: %s", stopped.MessagesCommand(data, r.Timelines[0].LostFrom))
 		}
@@ -98,22 +104,31 @@ func (a *app) showLost(r *lostchanges.Report) error {
 	} else {
 		a.printLost(r)
 	}
-	if !r.Matched {
-		a.Warn("the archive shares no event with the pool, so check that it is the archive of this pool")
-	}
 	if len(r.Skipped) > 0 {
 		a.Hint("skipped %s without .jsonl in the name, such as %s", plain.Count(len(r.Skipped), "file"), r.Skipped[0])
 	}
+	var doubts []string
+	if !r.Matched {
+		doubts = append(doubts, "the archive shares no event with the pool, so check that it is this pool's")
+	}
+	if r.EndsEarly {
+		doubts = append(doubts, "the archive has no event from the lost time, so it cannot show what is lost")
+	}
 	for _, d := range r.Damaged {
-		a.Warn(fmt.Sprintf("%s has %s; %s", d.File, plain.Count(d.Lines, "unreadable line"), d.Problem))
+		lines := plain.Count(d.Lines, "unreadable line")
+		doubts = append(doubts, fmt.Sprintf("%s has %s; %s", d.File, lines, d.Problem))
 	}
 	if len(r.Gaps) > 0 {
-		a.Warn(describeGaps(r.Gaps))
+		doubts = append(doubts, describeGaps(r.Gaps))
 	}
-	if !r.Complete {
-		return errors.New("the list may be incomplete; add the missing files, or use a feed without a filter")
+	if r.Complete && len(doubts) == 0 {
+		return nil
 	}
-	return nil
+	for _, doubt := range doubts {
+		a.Complain("", doubt)
+	}
+	return errors.New("the list may be incomplete; add the missing files, use a feed without a filter, " +
+		"or compare the old data with --data DIR")
 }
 
 func (a *app) printChanges(changes []lostchanges.Change) {
@@ -132,8 +147,10 @@ func (a *app) printChanges(changes []lostchanges.Change) {
 
 func (a *app) printLost(r *lostchanges.Report) {
 	a.printChanges(r.Changes)
-	a.Say("The pool lacks %s and %s of the archive (%s).", plain.Count(len(r.Changes), "change"),
-		plain.Count(r.Messages, "message"), plain.Count(r.Files, "file"))
+	if !r.EndsEarly {
+		a.Say("The pool lacks %s and %s of the archive (%s).", plain.Count(len(r.Changes), "change"),
+			plain.Count(r.Messages, "message"), plain.Count(r.Files, "file"))
+	}
 	for _, t := range r.Timelines {
 		a.Say("Timeline %d is lost from event %d, and the archive has it up to event %d, at %s. "+
 			"Later changes are not listed.", t.Timeline, t.LostFrom, t.Last, t.LastAt)

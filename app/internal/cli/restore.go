@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"path/filepath"
@@ -69,20 +70,26 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("backup restore: %w", err)
 		}
-		return a.showRestored(r, len(hosts) > 0 && !config.IsLoopback(net.JoinHostPort(pool.Hosts[0], "0")))
+		apart := len(hosts) > 0 && !config.IsLoopback(net.JoinHostPort(pool.Hosts[0], "0"))
+		return a.showRestored(cmd.Context(), r, apart)
 	}
 	return cmd
 }
 
 // showRestored prints the result of a restore, and the next steps. apart says that the nodes are for other machines.
-func (a *app) showRestored(r backup.Restored, apart bool) error {
+func (a *app) showRestored(ctx context.Context, r backup.Restored, apart bool) error {
 	for _, n := range r.Pool.Nodes {
 		if err := a.printNodeConfig(n.ID, n.Config); err != nil {
 			return err
 		}
 	}
+	first, err := r.Pool.Nodes[0].Load(nil)
+	if err != nil {
+		return err
+	}
+	lost := frombackup.FindLost(ctx, r, first.Data)
 	if a.JSON {
-		return a.Emit(frombackup.Fields(r))
+		return a.Emit(frombackup.Fields(r, lost))
 	}
 	a.Say("%s", frombackup.Headline(r))
 	a.Say("CA certificate %s, admin credential %s", r.Pool.CA(), r.Pool.Token())
@@ -93,7 +100,7 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	for _, step := range frombackup.SettingsToDo(r, "the parley.yaml of each node") {
 		a.Say("NOTE: %s", step)
 	}
-	frombackup.SayChecklist(&a.Shell, r, false)
+	frombackup.SayChecklist(&a.Shell, r, lost, false)
 	if apart && r.Trial { // production goes on
 		a.Say("Copy each node's directory to its machine, and start all nodes together: parley serve --config FILE")
 		return nil

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
 	"parley/internal/admin/adminapi"
@@ -21,9 +24,10 @@ func (a *app) poolResumeCmd() *cobra.Command {
 	var f shell.ChangeFlags
 	var body adminapi.ResumePool
 	var seen uint64
+	var reapply string
 	cmd := &cobra.Command{
 		Use:     "resume",
-		Short:   "End the pause of automatic deletion, and open a closed pool",
+		Short:   "Open a restored pool with its lost changes, and end the pause of automatic deletion",
 		Long:    shell.RoleNeeded(roles.PoolResume) + " An operator may use --what-if, and sees only the totals.",
 		Example: "  parley pool resume --dir pool --what-if\n  parley pool resume --dir pool",
 		Args:    cobra.NoArgs,
@@ -36,16 +40,34 @@ func (a *app) poolResumeCmd() *cobra.Command {
 		"confirm that a clock which went back is right, so that new messages get its time")
 	cmd.Flags().Uint64Var(&seen, "seen", 0,
 		"`OFFSET` of the last pause that --what-if has shown; if a later one has begun, nothing is changed")
+	cmd.Flags().StringVar(&reapply, "reapply", "", "`WHICH` changes that a restore has lost to apply again: "+
+		"protections (all but erasures), all or none; default: ask")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if cmd.Flags().Changed("seen") {
 			body.Seen = new(event.Offset(seen))
 		}
-		return shell.Failed("pool resume", a.resumePool(cmd.Context(), &f, body))
+		if !slices.Contains([]string{"", reapplyProtections, reapplyAll, reapplyNone}, reapply) {
+			return shell.Usagef("pool resume: --reapply is %q; give protections, all or none", reapply)
+		}
+		return shell.Failed("pool resume", a.resumePool(cmd.Context(), &f, body, reapply))
 	}
 	return cmd
 }
 
-func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminapi.ResumePool) error {
+func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminapi.ResumePool, reapply string) error {
+	lost, err := lostOnAllNodes(ctx, a.Pool())
+	if err != nil {
+		return err
+	}
+	if lost != nil && !a.JSON {
+		fmt.Fprintln(a.Stdout, strings.Join(frombackup.DescribeLost(lost), "\n"))
+	}
+	decidesOnLost := lost != nil && len(lost.Changes) > 0 && !f.WhatIf
+	if decidesOnLost {
+		if err := a.reapplyLost(ctx, f, reapply, lost.Changes); err != nil {
+			return err
+		}
+	}
 	if !f.WhatIf && !f.Force && (!body.KeepPaused || body.ConfirmClock) && shell.Terminal(a.Stdin) {
 		seen, err := a.confirmResume(ctx, f, &body)
 		if err != nil {
@@ -56,11 +78,15 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 		}
 	}
 	r := f.Request(http.MethodPost, body, "resume")
-	r.Unconfirmed = a.Unconfirmed("pool resume")
+	r.Unconfirmed, r.Slow = a.Unconfirmed("pool resume"), lost != nil
+	if decidesOnLost { // what is still lost was left out on purpose
+		r.Query, _ = url.ParseQuery(r.Query.Encode() + "&force=true")
+	}
 	var out adminapi.PoolResumed
 	if err := a.Pool().Do(ctx, r, &out); err != nil {
 		return err
 	}
+	out.Lost = lost
 	switch {
 	case a.JSON:
 		return a.Emit(out)

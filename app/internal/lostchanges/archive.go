@@ -10,9 +10,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"parley/internal/text/userinput"
@@ -84,7 +87,7 @@ func (r *Report) readArchive(ctx context.Context, paths []string, add func(*line
 		if err != nil {
 			return err
 		}
-		for _, name := range names {
+		for _, name := range reaching(names, r.readsFrom) {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
@@ -104,6 +107,28 @@ func (r *Report) readArchive(ctx context.Context, paths []string, add func(*line
 		return fmt.Errorf("%s: %s; %s", r.Damaged[0].File, r.Damaged[0].Problem, advice)
 	}
 	return fmt.Errorf("%s has no events in .jsonl files; %s", strings.Join(paths, ", "), advice)
+}
+
+// lastInName matches the offset of the last event in the name of a feed's file.
+var lastInName = regexp.MustCompile(`-\d{20}-(\d{20})[-.]`)
+
+// reaching leaves out the files whose names say that they end before an offset, except for the last ones of them.
+func reaching(names []string, from event.Offset) []string {
+	endOf := func(name string) event.Offset {
+		match := lastInName.FindStringSubmatch(filepath.Base(name))
+		if match == nil {
+			return math.MaxUint64
+		}
+		last, _ := strconv.ParseUint(match[1], 10, 64) // too large a number becomes the largest
+		return event.Offset(last)
+	}
+	var lastBefore event.Offset
+	for _, name := range names {
+		if end := endOf(name); end < from {
+			lastBefore = max(lastBefore, end)
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return endOf(name) < lastBefore })
 }
 
 // filesAt returns the archive files in a directory and below it, or the path itself if it is a file.

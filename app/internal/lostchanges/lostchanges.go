@@ -1,5 +1,5 @@
 // Package lostchanges lists the changes that a jsonl archive has and a pool lacks, after a restore, a recovery or a
-// rollback.
+// rollback. For a restore, it also plans the requests that apply the lost protections again: see Restored.
 //
 // Timelines use the same offsets for different events. So an event counts as lost if the pool has no event with its
 // chain value, which depends on the whole history before it.
@@ -35,6 +35,10 @@ type Report struct {
 	Damaged   []Damage   `json:"unreadable"` // files with lines that are no events
 	Matched   bool       `json:"matched"`    // the archive and the pool share an event
 	Complete  bool       `json:"complete"`   // there are no known or possible gaps, and nothing is unreadable
+	// EndsEarly says that the pool has left a timeline, and the archive has none of its lost events.
+	EndsEarly bool `json:"ends_early"`
+
+	readsFrom event.Offset // files that end before it are not read
 }
 
 // Change is a lost event.
@@ -97,6 +101,8 @@ func Find(ctx context.Context, pool Pool, paths []string) (*Report, error) {
 	c.summarize(report)
 	beginsAfterFork := c.oldest != nil && !report.Matched && c.rolledBack[c.oldest.Timeline]
 	report.Complete = len(report.Gaps) == 0 && len(report.Damaged) == 0 && !beginsAfterFork
+	hasLostEvents := slices.ContainsFunc(report.Timelines, func(t Timeline) bool { return t.Last >= t.LostFrom })
+	report.EndsEarly = len(history.left) > 0 && !hasLostEvents && len(report.Changes) == 0
 	return report, nil
 }
 

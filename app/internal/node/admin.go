@@ -146,6 +146,7 @@ func (n *Node) adminOptions() core.Options {
 		SignInOf: browser.SignInOf, CheckVisitor: n.checkVisitor, CheckSignOn: n.checkSignOn,
 		Reviews:  n.views.ReviewQueue,
 		Deletion: deletionView{n},
+		Lost:     n.lostByRestore,
 		Policies: &n.agent.Policies,
 		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,
 

@@ -52,6 +52,8 @@ type PoolResumed struct {
 	Offset        event.Offset    `json:"offset" doc:"of the event; 0: none"`
 
 	Clock *EarlyClock `json:"clock,omitempty" doc:"only if the pool's clock is before the last event"`
+
+	Lost *LostChanges `json:"lost,omitempty" doc:"with what_if after a restore: what this node finds to be lost"`
 }
 
 // EarlyClock describes a clock that the pool does not believe, so that the time of new events stands still.

@@ -159,6 +159,9 @@ type Options struct {
 	Performer func(job string) event.NodeID
 	// Deletion is the node's guard for automatic deletion; nil: only the pauses in the log count.
 	Deletion adminapi.DeletionGuard
+	// Lost compares the pool with this node's set-aside data and archives. restore is the event of the restore. nil:
+	// nothing is compared.
+	Lost func(ctx context.Context, s *chat.State, restore event.Offset) (*adminapi.LostChanges, error)
 	// Directories reads LDAP directories; nil: this node reads none.
 	Directories adminapi.Directories
 	// Files has the files that users share; nil: they are neither exported nor imported.

@@ -11,8 +11,8 @@ import (
 	"parley/sipfront/siptest"
 )
 
-// A pool that was restored with --closed refuses every credential of a user, old or new, and accepts the same ones
-// after `parley pool resume`.
+// A restored pool refuses every credential of a user. After `parley pool resume` it accepts the password, but nothing
+// that the user has got with it before the restore.
 func TestClosedPool(t *testing.T) {
 	t.Parallel()
 	s := newFixture(t, suite.Size(1, 3), nil).newScenario(t, "closed", closedRoom)
@@ -23,7 +23,7 @@ func TestClosedPool(t *testing.T) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	s.pool.MustRun("backup", "create", backup)
 	s.pool.Kill()
-	pool := s.pool.Restore(backup, "--closed", "--signing-key", filepath.Join(s.pool.Dir, "pool.key"))
+	pool := s.pool.Restore(backup, "--signing-key", filepath.Join(s.pool.Dir, "pool.key"))
 	pool.Start()
 
 	oldBrowser, anonymous := pool.Browser(nil), pool.WithToken("", "")
@@ -35,6 +35,8 @@ func TestClosedPool(t *testing.T) {
 	attempts := map[string]attempt{
 		"a new token":   {pool.WithPassword(user, pooltest.Password), "POST /rooms/{room}/token"},
 		"a new sign-in": {pool.Browser(nil), `POST /session {"address":"{writer}","password":"{password}"}`},
+	}
+	ended := map[string]attempt{
 		"an old cookie": {oldBrowser, "GET /session"},
 		"an old token":  {pool.WithToken(pooltest.BotAPI, tokenOf(bot)), "GET /pins"},
 		"a webhook":     {anonymous, "POST " + webhook[strings.Index(webhook, webhooks+"/"):] + ` {"text":"x"}`},
@@ -79,6 +81,11 @@ func TestClosedPool(t *testing.T) {
 	for name, a := range attempts {
 		if reply := a.client.Send(s.fill(a.request)); !reply.OK() {
 			t.Errorf("%s, after the pool was opened: %v", name, reply)
+		}
+	}
+	for name, a := range ended {
+		if reply := a.client.SendOnce(s.fill(a.request)); reply.Status != http.StatusUnauthorized {
+			t.Errorf("%s from before the restore: %v", name, reply)
 		}
 	}
 	if !canRegister(user) {

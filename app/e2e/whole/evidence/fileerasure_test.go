@@ -143,7 +143,7 @@ func TestRestoresHaveTheTextsOfFilesButNoErasedOne(t *testing.T) {
 	r.pool.MustRun("backup", "create", backup)
 
 	for _, options := range [][]string{nil, {"--prepared", prepared}} {
-		options = append(options, "--signing-key", filepath.Join(r.pool.Dir, "pool.key"))
+		options = append(options, "--closed=false", "--signing-key", filepath.Join(r.pool.Dir, "pool.key"))
 		restored := &textRoom{t: t, pool: r.pool.Restore(backup, options...)}
 		restored.pool.Start()
 		restored.pool.AwaitProjections()

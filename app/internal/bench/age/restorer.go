@@ -138,7 +138,8 @@ func (r *restorer) restoreAndChat(
 ) (result restoration, n *node, err error) {
 	t := r.trial
 	args := []string{"backup", "restore", filepath.Join(r.stored, backup), "--dir", r.pool(), "--nodes", "1", "--json",
-		"--base-port", fmt.Sprint(t.options.BasePort), "--signing-key", filepath.Join(r.stored, pooldir.SignFile)}
+		"--base-port", fmt.Sprint(t.options.BasePort), "--signing-key", filepath.Join(r.stored, pooldir.SignFile),
+		"--closed=false"}
 	var printed []byte
 	result.served, err = t.measure(ctx, func() (err error) {
 		if printed, err = t.output(ctx, program, append(args, options...)...); err != nil {

@@ -113,13 +113,16 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 		"`FILE` with the signing keys of the old pool (pool.key), if the backup does not include them")
 	f.BoolVar(&o.noPasswords, "no-passwords", false,
 		"restore without the signing key of the old pool; passwords and second factors must then be replaced")
-	f.BoolVar(&o.closed, "closed", false,
-		"admit only administrators until 'parley pool resume', so that lost changes can be repeated first")
+	f.BoolVar(&o.closed, "closed", true,
+		"admit only administrators until 'parley pool resume' has applied the lost changes again")
 	f.BoolVar(&o.Trial, "trial", false,
 		"make a copy for a rehearsal, which never writes outside its directory and cannot go live")
 	f.StringVar(&o.Prepared, "prepared", "",
 		"begin with the `DIR` that 'parley backup restore --prepare' keeps, and apply only the rest; DIR stays usable")
 }
+
+// AreDefaults reports whether no option has another value than its default.
+func (o *RestoreOptions) AreDefaults() bool { return *o == RestoreOptions{closed: true} }
 
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {

@@ -10,13 +10,14 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/doctor"
 	"parley/app/internal/pooldir"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/past"
 )
 
 // Fields returns the result of a restore for --json.
-func Fields(r backup.Restored) map[string]any {
+func Fields(r backup.Restored, lost *adminapi.LostChanges) map[string]any {
 	left := r.Settings.Left
 	return map[string]any{
 		"dir": r.Pool.Dir, "ca": r.Pool.CA(), "credentials": r.Pool.Token(),
@@ -28,6 +29,7 @@ func Fields(r backup.Restored) map[string]any {
 		"settings_carried": append([]string{}, r.Settings.Taken...), "settings_left": append([]string{}, left...),
 		"timeline": r.Timeline, "id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
 		"unsafe_secrets": r.Unsafe, "new_events": r.NewEvents, "erasure_left_to_nodes": r.NodesErase,
+		"valid_tokens": append([]string{}, r.ValidTokens...), "lost": lost,
 	}
 }
 
@@ -80,13 +82,13 @@ func SayLacking(sh *shell.Shell, contents backup.Contents) {
 const RefusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
 	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"
 
-// LostChangesAdvice says how to end the pause of automatic deletion after a restore or a recovery.
+// LostChangesAdvice says how to end the pause of automatic deletion after a recovery.
 const LostChangesAdvice = `Automatic deletion is paused. Repeat the later changes that still matter: legal holds, ` +
 	`disabled accounts, rights, information barriers, and removals of messages
   List them from the old pool's jsonl archive:        parley log lost ARCHIVE
   Then see what is due, and end the pause:            parley pool resume --what-if, parley pool resume`
 
-// CredentialAdvice says how to end the credentials that a restore or a recovery has brought back.
+// CredentialAdvice says how to end the credentials that a recovery has brought back.
 const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  parley user sign-out-all
   Revoke a token of an administrator:                 parley admin token get, parley admin token rm TOKEN
   Replace a password:                                 parley user set ADDRESS --password-file FILE
@@ -95,7 +97,8 @@ const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  
   Repeat a later revocation of the pool's key:        parley pool key new, parley pool key rotate KEY --revoke`
 
 // SayChecklist names what a restore leaves for the operator to do.
-func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
+func SayChecklist(sh *shell.Shell, r backup.Restored, lost *adminapi.LostChanges, backupsScheduled bool) {
+	sh.Say("%s", strings.Join(DescribeLost(lost), "\n"))
 	if r.Trial {
 		sayTrialChecklist(sh, r)
 		return
@@ -126,15 +129,18 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 		sh.Say("* Erasures reach the preparation in %s only while you run --prepare with the new pool's backups. "+
 			"Otherwise remove it; the pool does not need it", r.Prepared)
 	}
-	sh.Say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",
-		r.At, CredentialAdvice)
-	sh.Say("* %s", LostChangesAdvice)
-	if r.Closed {
-		sh.Say("* The pool is closed: it admits only administrators until `parley pool resume`")
-	} else {
-		sh.Say("* Users are served as soon as the pool runs, with their rights as of the backup. " +
-			"To prevent that, restore with --closed")
+	sh.Say("* People's sign-ins, tokens, device passwords and password links have ended. "+
+		"Passwords and second factors are as of %s", r.At)
+	if len(r.ValidTokens) > 0 {
+		sh.Say("* These tokens stay valid:\n    %s", strings.Join(r.ValidTokens, "\n    "))
 	}
+	if r.Closed {
+		sh.Say("* The pool admits only administrators and deletes nothing, until you run: parley pool resume")
+	} else {
+		sh.Say("* Users are served as soon as the pool runs, with their rights as of the backup (--closed=false). " +
+			"The pool deletes nothing until you run: parley pool resume")
+	}
+	sh.Say("  That command compares again, and offers to apply the lost changes")
 	sh.Say("New messages get ids above %d, so clients and archives cannot mistake them for lost ones", r.IDFloor)
 }
 

@@ -72,18 +72,16 @@ func (r *replacement) installNode(ctx context.Context, sh *shell.Shell, o *optio
 		if err := os.RemoveAll(filepath.Join(files, backup.StartFile)); err != nil {
 			return node.Config, err
 		}
-		end, err := node.checkData(data)
-		if err != nil {
+		if err := node.checkData(data); err != nil {
 			return node.Config, err
 		}
-		r.warnOfLaterEvents(sh, end)
 		r.journal.ToDo = r.stepsForNode(node)
 		return node.Config, nil
 	})
 	if err != nil {
 		return err
 	}
-	return r.reportNode(sh, &r.journal)
+	return r.reportNode(ctx, sh, &r.journal)
 }
 
 func readNodeDir(dir string) (node nodeDir, err error) {
@@ -252,24 +250,24 @@ func (r *replacement) copyNodeData(node nodeDir, to string) error {
 	return err
 }
 
-// checkData checks the data as the start of the node does, and returns where its backup ended.
-func (n nodeDir) checkData(dataDir string) (end backup.Mark, err error) {
+// checkData checks the data as the start of the node does.
+func (n nodeDir) checkData(dataDir string) error {
 	authorities, err := pki.Authorities(n.TLS.CA)
 	if err != nil {
-		return end, err
+		return err
 	}
 	owner := datadir.Owner{Node: event.NodeID(n.Node), PoolURI: n.PoolURI, Authorities: authorities}
 	if _, err = datadir.Read(dataDir); err == nil {
 		_, err = datadir.Claim(dataDir, owner)
 	}
 	if err == nil {
-		end, err = restoredUpTo(dataDir)
+		_, err = restoredUpTo(dataDir)
 	}
 	if err != nil {
-		return end, fmt.Errorf("%s is incomplete, or is not the data of node %s, so nothing was changed; "+
+		return fmt.Errorf("%s is incomplete, or is not the data of node %s, so nothing was changed; "+
 			"copy the directory of the node again. The reason: %w", n.Data, n.Node, err)
 	}
-	return end, nil
+	return nil
 }
 
 // stepsForNode returns what the operator must do about the settings of the node.

@@ -16,11 +16,9 @@ import (
 
 // readBackupOptions returns the options for reading the backup, with the old server's keys if none were given. end is
 // where the backup ends. It is zero if the backup is empty.
-func (r *replacement) readBackupOptions(ctx context.Context, o *options) (
-	restoring backup.Restoring, end backup.Mark, err error,
-) {
+func (r *replacement) readBackupOptions(ctx context.Context, o *options) (restoring backup.Restoring, err error) {
 	if restoring, err = o.restore.Read(); err != nil {
-		return restoring, end, err
+		return restoring, err
 	}
 	var set *backup.Set
 	err = r.asReaderOf(ctx, o.source, func() (err error) {
@@ -30,29 +28,28 @@ func (r *replacement) readBackupOptions(ctx context.Context, o *options) (
 		return set.Choose(restoring.From, restoring.At)
 	})
 	if err != nil || set.Last() == nil { // the restore says that there is no backup
-		return restoring, end, err
+		return restoring, err
 	}
-	end = set.Last().To
 	if r.old == nil {
-		return restoring, end, nil
+		return restoring, nil
 	}
 	if err := r.old.checkDomain(set.Last().Domain); err != nil {
-		return restoring, end, err
+		return restoring, err
 	}
 	hasParts := func(encrypted bool) bool {
 		return slices.ContainsFunc(set.Parts, func(p backup.Part) bool { return p.Encrypted == encrypted })
 	}
 	if hasParts(true) && restoring.Key == nil {
 		if restoring.Key, err = r.oldPassphrase(); err != nil {
-			return restoring, end, err
+			return restoring, err
 		}
 	}
 	if !set.Last().Encrypted && restoring.Keys == nil && !restoring.NoKeys && r.old.SigningKey != "" {
 		if restoring.Keys, err = r.oldSigningKeys(); err != nil {
-			return restoring, end, fmt.Errorf("the old server's signing key: %w; give --signing-key", err)
+			return restoring, fmt.Errorf("the old server's signing key: %w; give --signing-key", err)
 		}
 	}
-	return restoring, end, nil
+	return restoring, nil
 }
 
 // oldPassphrase returns the key of the old server's backups, or nil if they had no passphrase.

@@ -1,12 +1,14 @@
 package setup
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
 	"time"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
@@ -83,7 +85,7 @@ func (p *plan) giveNamedFiles(c *config.Config) error {
 }
 
 // reportServer prints the result of restoreServer.
-func (r *replacement) reportServer(sh *shell.Shell, restored backup.Restored) error {
+func (r *replacement) reportServer(ctx context.Context, sh *shell.Shell, restored backup.Restored) error {
 	_, out, err := r.inspect(sh, &r.journal)
 	if err != nil {
 		return err
@@ -94,11 +96,11 @@ func (r *replacement) reportServer(sh *shell.Shell, restored backup.Restored) er
 	if r.old != nil {
 		restored.Settings.Taken, restored.Unset = r.old.carriedSections(r.changed), nil
 	}
-	return r.reportRestore(sh, restored, out)
+	return r.reportRestore(ctx, sh, restored, out)
 }
 
 // reportNode prints the result of a replacement from what its journal knows.
-func (p *plan) reportNode(sh *shell.Shell, j *journal) error {
+func (p *plan) reportNode(ctx context.Context, sh *shell.Shell, j *journal) error {
 	c, out, err := p.inspect(sh, j)
 	if err != nil {
 		return err
@@ -107,14 +109,17 @@ func (p *plan) reportNode(sh *shell.Shell, j *journal) error {
 	if len(c.Peers) > 1 { // the first node is not ready before the others run
 		start = strings.Replace(start, " parley", " --no-block parley", 1)
 	}
+	lost, topics := p.countLost(ctx)
 	if sh.JSON {
 		return sh.Emit(map[string]any{"node": c.Node, "dir": p.dir, "config": p.file(pooldir.ConfigFile),
-			"data": p.dataDir, "set_aside": out.setAside, "start": start, "to_do": out.toDo})
+			"data": p.dataDir, "set_aside": out.setAside, "start": start, "to_do": out.toDo, "lost": lost})
 	}
 	sh.Say("%s", j.Headline)
 	sh.Say("\nConfiguration  %s", p.file(pooldir.ConfigFile))
 	sh.Say("Data           %s", p.dataDir)
 	saySetAside(sh, out.setAside)
+	sayRescue(sh, out.setAside, lost)
+	sh.Say("\n%s", strings.Join(append(frombackup.DescribeLost(lost), topics...), "\n"))
 	sayNextSteps(sh, out.toDo, start)
 	sh.Say("\nThen finish the restore: 'parley manual operate/disaster-recovery#finish-the-restore'")
 	return nil

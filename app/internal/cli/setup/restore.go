@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/lostchanges"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
 	"parley/internal/storage/destination"
@@ -42,7 +43,7 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, options frombackup.
 	return func() error {
 		out := outcome{toDo: p.stepsToDo(restored, options.PassphraseFile == ""), setAside: []string{},
 			url: p.pool.Server.PublicURL, backups: p.backupDir + ", encrypted", backupDir: p.backupDir}
-		return p.reportRestore(sh, restored, out)
+		return p.reportRestore(ctx, sh, restored, out)
 	}, err
 }
 
@@ -89,7 +90,7 @@ func (p *plan) prepareRestoredBackupDir(ctx context.Context, s *chat.State) erro
 	if p.backupDir == "" {
 		return nil
 	}
-	for _, archive := range archiveDirs(s) {
+	for _, archive := range lostchanges.ArchiveDirs(s, "") {
 		if contains(archive, p.backupDir) || contains(p.backupDir, archive) {
 			return fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
 		}
@@ -126,26 +127,12 @@ func moveData(restored *pooldir.Pool, to string) error {
 	return durable.Sync(to)
 }
 
-// archiveDirs returns the directories to which the feeds of a pool write.
-func archiveDirs(s *chat.State) (dirs []string) {
-	for feed := range s.Feeds() {
-		options := map[string]string{}
-		for _, option := range feed.Info.Options {
-			options[option.Name] = option.Value
-		}
-		if feed.Configured() && options["dir"] != "" && options["bucket"] == "" {
-			dirs = append(dirs, options["dir"])
-		}
-	}
-	return dirs
-}
-
 // stepsAfterRestore returns what only a restored server needs before it starts.
 func (p *plan) stepsAfterRestore(s *chat.State, newPassphrase bool) (steps []string) {
 	if newPassphrase {
 		steps = append(steps, "New backups have a NEW passphrase. Your old copy of the passphrase does not open them.")
 	}
-	for _, dir := range archiveDirs(s) {
+	for _, dir := range lostchanges.ArchiveDirs(s, "") {
 		switch err := p.account.run(func() error { return checkArchive(dir) }); {
 		case errors.Is(err, fs.ErrNotExist):
 			steps = append(steps, "The archive "+dir+" is missing. Copy it back before you resume its feed.")
@@ -179,10 +166,11 @@ func (p *plan) stepsToDo(r backup.Restored, newPassphrase bool) []string {
 }
 
 // reportRestore prints what was restored, and what remains to do.
-func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, out outcome) error {
+func (p *plan) reportRestore(ctx context.Context, sh *shell.Shell, r backup.Restored, out outcome) error {
 	configFile, toDo := p.file(pooldir.ConfigFile), out.toDo
+	lost := p.findLost(ctx, r)
 	if sh.JSON {
-		fields := frombackup.Fields(r)
+		fields := frombackup.Fields(r, lost)
 		maps.Copy(fields, map[string]any{"config": configFile, "url": out.url, "set_aside": out.setAside,
 			"backup_dir": out.backupDir, "start": p.startCommand(), "to_do": toDo})
 		return sh.Emit(fields)
@@ -192,15 +180,16 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, out outcome) er
 	sh.Say("\nAddress        %s", out.url)
 	sh.Say("Configuration  %s, with a new certificate authority", configFile)
 	saySetAside(sh, out.setAside)
+	sayRescue(sh, out.setAside, lost)
 	if p.trial {
 		for _, step := range toDo {
 			sh.Say("NOTE: %s", step)
 		}
 		sh.Say("\nStart the copy:\n  %s\n", p.startCommand())
-		frombackup.SayChecklist(sh, r, false)
+		frombackup.SayChecklist(sh, r, lost, false)
 		return nil
 	}
-	for _, dir := range archiveDirs(r.State) {
+	for _, dir := range lostchanges.ArchiveDirs(r.State, "") {
 		sh.Say("Archive        %s", dir)
 	}
 	if out.backups != "" {
@@ -208,6 +197,6 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, out outcome) er
 	}
 	sayNextSteps(sh, toDo, p.startCommand())
 	sh.Say("")
-	frombackup.SayChecklist(sh, r, out.backups != "")
+	frombackup.SayChecklist(sh, r, lost, out.backups != "")
 	return nil
 }

@@ -26,7 +26,7 @@ func (o *options) replace(ctx context.Context, sh *shell.Shell) error {
 	if err != nil {
 		return err
 	}
-	if done, err := p.resume(sh, o.line); done || err != nil {
+	if done, err := p.resume(ctx, sh, o.line); done || err != nil {
 		return err
 	}
 	old, err := readOldServer(p.dir)
@@ -68,7 +68,7 @@ func (o *options) place() (p *plan, err error) {
 }
 
 // resume completes a replacement that was interrupted. done says that the command asks for no other.
-func (p *plan) resume(sh *shell.Shell, options string) (done bool, err error) {
+func (p *plan) resume(ctx context.Context, sh *shell.Shell, options string) (done bool, err error) {
 	j, err := interruptedReplacement(p.dir)
 	if j == nil {
 		return false, err
@@ -90,7 +90,7 @@ func (p *plan) resume(sh *shell.Shell, options string) (done bool, err error) {
 	}
 	sh.Hint("NOTE: this command was interrupted before, and has now been completed")
 	p.dataDir = j.Data
-	return true, p.reportNode(sh, j)
+	return true, p.reportNode(ctx, sh, j)
 }
 
 // restoreServer replaces a single server by what a backup has.
@@ -128,7 +128,7 @@ func (r *replacement) restoreServer(ctx context.Context, sh *shell.Shell, o *opt
 		return err
 	}
 	sh.Warn(warnings...)
-	return r.reportServer(sh, restored)
+	return r.reportServer(ctx, sh, restored)
 }
 
 // planServer makes the plan from the options and the old settings.
@@ -172,7 +172,7 @@ func (r *replacement) checkServer(ctx context.Context, sh *shell.Shell, o *optio
 			return backup.Restoring{}, err
 		}
 	}
-	restoring, end, err := r.readBackupOptions(ctx, o)
+	restoring, err := r.readBackupOptions(ctx, o)
 	if err != nil {
 		return restoring, err
 	}
@@ -190,7 +190,6 @@ func (r *replacement) checkServer(ctx context.Context, sh *shell.Shell, o *optio
 	if err := r.claimBackupDir(); err != nil {
 		return restoring, err
 	}
-	r.warnOfLaterEvents(sh, end)
 	if restoring.Prepared == "" { // otherwise the restore may only link files
 		r.warnOfLittleSpace(sh)
 	}

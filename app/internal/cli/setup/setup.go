@@ -28,7 +28,7 @@ const example = `  parley init --dir /etc/parley --host chat.example.com --domai
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --regulated --keep 7y
   parley init --dir chat --host localhost --domain example.com --admin alice
   parley init --dir /etc/parley --host chat.example.com --restore /mnt/old-backup --passphrase-file backup.secret
-  parley init --restore /srv/parley/backup --set-aside --closed
+  parley init --restore /srv/parley/backup --set-aside
   parley init --node-dir new/n2 --set-aside`
 
 // Command returns `parley init`.

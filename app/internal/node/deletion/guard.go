@@ -168,7 +168,7 @@ func Describe(p chat.DeletionPause) string {
 	what, check := string(p.Cause), "find the cause"
 	switch p.Cause {
 	case event.PausedByRestore:
-		what, check = "the pool was restored from a backup", repeat
+		what, check = "the pool was restored from a backup", "let `parley pool resume` apply the lost changes"
 	case event.PausedByRecovery:
 		what, check = "the pool was recovered without a majority of its voters", repeat
 	case event.PausedByRollback:

@@ -478,7 +478,8 @@ func (s *scene) restore() {
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
 		s.must(old.run(s.t.Context(), "backup", "restore", backup, "--dir", dir, "--nodes", strconv.Itoa(o.Nodes),
 			"--base-port", strconv.Itoa(o.BasePort), "--passphrase-file", secret,
-			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
+			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key"),
+			"--closed=false")) // a closed pool would be a second fault
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()

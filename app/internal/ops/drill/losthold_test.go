@@ -30,7 +30,8 @@ func (s *scene) restoreUnderLostHold() {
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
 		s.must(old.run(s.t.Context(), "backup", "restore", backup, "--dir", dir, "--nodes", strconv.Itoa(o.Nodes),
 			"--base-port", strconv.Itoa(o.BasePort), "--passphrase-file", secret,
-			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key")))
+			"--signing-key", filepath.Join(old.Pool.Dir, "n1", "pool.key"),
+			"--closed=false")) // a closed pool would be a second fault
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()
@@ -49,11 +50,12 @@ func (s *scene) repeatLostHold(archive string) error {
 	if err != nil || !strings.Contains(string(lost), `hold="case 7"`) {
 		return errors.Join(err, fmt.Errorf("the lost hold is not listed: %s", lost))
 	}
-	s.parley("hold", "set", "case 7", "--reason", "a letter")
-	stale, err := exec.Command(s.program, "pool", "resume", "--seen", "1", "--dir", s.box.Pool.Dir).CombinedOutput()
+	stale, err := exec.Command(s.program, "pool", "resume", "--reapply", "protections", "--seen", "1",
+		"--dir", s.box.Pool.Dir).CombinedOutput()
 	if err == nil || !strings.Contains(string(stale), "paused again meanwhile") {
 		return fmt.Errorf("a pause after the preview was not noticed: %s", stale)
 	}
+	s.parley("hold", "get", "case 7")
 	printed, err := exec.Command(s.program, "pool", "resume", "--json", "--dir", s.box.Pool.Dir).Output()
 	var resumed adminapi.PoolResumed
 	if err := errors.Join(err, json.Unmarshal(printed, &resumed)); err != nil || len(resumed.Ended) != 1 {

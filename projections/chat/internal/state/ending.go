@@ -49,6 +49,10 @@ func (s *State) EndedBy(ev event.Event, erased bool) []event.Principal {
 		if v.SignIn == "" {
 			return []event.Principal{v.User}
 		}
+	case *event.PoolRecovered:
+		if v.SignedOut {
+			return s.signedInPeople()
+		}
 	case *event.PolicyGranted:
 		return s.forbiddenBy(ev, s.AccountsIn(v.Grantees()))
 	case *event.ChatForbidden:
@@ -63,6 +67,16 @@ func (s *State) EndedBy(ev event.Event, erased bool) []event.Principal {
 		return s.forbiddenBy(ev, s.usersUnder(policy.Global))
 	}
 	return nil
+}
+
+// signedInPeople returns the accounts that have a sign-in, and are no bots.
+func (s *State) signedInPeople() (people []event.Principal) {
+	for account := range s.Users() {
+		if _, signIns := s.signIns.of(account.URI); len(signIns) > 0 && !account.Info.Bot {
+			people = append(people, account.URI)
+		}
+	}
+	return people
 }
 
 // usersUnder returns the users to whom the policy of a scope can apply.

@@ -59,6 +59,7 @@ func (m *RecordRecovery) Code(c *wire.Coder) {
 	c.Bool(9, &m.Recovery.RolledBack)
 	c.Bool(10, &m.ExtendsLoss)
 	c.Bool(11, &m.Pauses)
+	c.Bool(20, &m.Recovery.SignedOut)
 }
 
 // FormPool creates the pool. Repeating it with the same names succeeds without an event.
