@@ -23,14 +23,12 @@ type timelines struct {
 	told   map[string]uint64 // by URL
 	newest uint64
 	stored uint64 // in the pool's directory
-	warned bool
 }
 
 // isChange reports whether a request may change something.
 func (r Request) isChange() bool { return r.Method != http.MethodGet }
 
-// currentCandidates is candidates without the nodes on earlier timelines. Those come last and with an error, except
-// for a read that no other node has answered.
+// currentCandidates is candidates without the nodes on earlier timelines. Those come last and with an error.
 func (c *Client) currentCandidates(ctx context.Context, h *http.Client, r Request) iter.Seq2[string, error] {
 	if len(c.urls) == 1 {
 		return c.candidates(ctx, h)
@@ -57,13 +55,7 @@ func (c *Client) currentCandidates(ctx context.Context, h *http.Client, r Reques
 			}
 		}
 		for _, base := range behind {
-			var err error
-			if r.isChange() || currentAnswers {
-				err = c.refusalOfBehind(base, currentAnswers)
-			} else {
-				c.warnOfBehind(base)
-			}
-			if !yield(base, err) {
+			if !yield(base, c.refusalOfBehind(base, currentAnswers)) {
 				return
 			}
 		}
@@ -145,25 +137,12 @@ func (c *Client) isBehind(ctx context.Context, base string) bool {
 	return own.Timeline < newest
 }
 
-const lacksRecovery = "it lacks the pool's last recovery or restore"
-
 func (c *Client) refusalOfBehind(base string, currentAnswers bool) error {
-	why := lacksRecovery + ", so it is used only with --server"
+	why := "it lacks the pool's last recovery or restore, so it is used only with --server"
 	if !currentAnswers && c.directory != nil {
 		why += " (if you have given up the recovered pool, delete " + c.directory.TimelineFile() + ")"
 	}
 	return &unavailable{host: strings.TrimPrefix(base, "https://"), why: why, answered: true}
-}
-
-func (c *Client) warnOfBehind(base string) {
-	m := c.memory
-	m.mu.Lock()
-	first := !m.warned
-	m.warned = true
-	m.mu.Unlock()
-	if first && c.warn != nil {
-		c.warn("this answer is from " + c.nameOf(base) + ", and " + lacksRecovery + ": no node that has it answers")
-	}
 }
 
 // InOldPool reports whether a node, by its own status, follows a leader of a history that the pool has left. A member

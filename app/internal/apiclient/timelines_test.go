@@ -46,7 +46,7 @@ func TestOldPoolDoesNotStandInForALeaderlessOne(t *testing.T) {
 	}
 }
 
-func TestRememberedTimelineKeepsChangesFromTheOldPool(t *testing.T) {
+func TestRememberedTimelineKeepsCommandsFromTheOldPool(t *testing.T) {
 	dir := &pooldir.Pool{Dir: t.TempDir()}
 	open := func(nodes ...*fakeNode) *Client {
 		c := waitingForAll(clientOfFakes(t, nodes...))
@@ -60,14 +60,11 @@ func TestRememberedTimelineKeepsChangesFromTheOldPool(t *testing.T) {
 	old := &fakeNode{timeline: "0", answers: answersPool}
 	c := open(old, &fakeNode{timeline: "0"}, &fakeNode{hangs: true})
 	c.pace.limit = 500 * time.Millisecond
-	var warnings []string
-	c.warn = func(text string) { warnings = append(warnings, text) }
-	err := c.Do(t.Context(), changePool, nil)
-	if err == nil || !strings.Contains(err.Error(), dir.TimelineFile()) || old.asked() != 0 {
-		t.Error(err, old)
-	}
-	if mustDo(t, c, 2); len(warnings) != 1 {
-		t.Error(warnings)
+	for _, r := range []Request{changePool, getPool} {
+		err := c.Do(t.Context(), r, nil)
+		if err == nil || !strings.Contains(err.Error(), dir.TimelineFile()) || old.asked() != 0 {
+			t.Error(r.Method, err, old)
+		}
 	}
 }
 
