@@ -35,6 +35,8 @@ type advancing struct {
 	preparing bool   // later runs continue in dir, and no node runs on it
 	origin    string // the preparation that dir is or was cloned from, for errors
 	learned   learned
+
+	verifiesLog bool // some files of the log in dir had no checksum to compare with
 }
 
 // advance is the first step of every restore. It checks and applies the entries that a directory lacks, erases what
@@ -49,6 +51,11 @@ func (s *Set) advance(ctx context.Context, o advancing) (out Advanced, err error
 		return out, unreadable(o.origin, err)
 	}
 	had := l.Head().Offset
+	if o.verifiesLog && had > 0 {
+		if err := l.Verify(ctx, 1, had, nil); err != nil {
+			return out, unreadable(o.origin, err)
+		}
+	}
 	open := openFirstViews
 	if o.preparing {
 		open = openAllViews

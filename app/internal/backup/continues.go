@@ -18,6 +18,8 @@ type overlap struct {
 	domain string
 	end    Mark
 
+	timeline uint64 // on which the log ends
+
 	// The entries with the first and the last event. The chain value in the last one vouches for all events before it.
 	// The first one tells another pool at once.
 	firstBatch, lastBatch event.Index
@@ -28,7 +30,7 @@ func overlapOf(l *log.Log, r *Applied, dir string) (*overlap, error) {
 	if r.Entry == 0 {
 		return nil, nil
 	}
-	o := &overlap{log: l, dir: dir, domain: r.State.Domain(), end: r.Mark}
+	o := &overlap{log: l, dir: dir, domain: r.State.Domain(), end: r.Mark, timeline: r.State.Timeline()}
 	if r.Event == 0 {
 		return o, nil
 	}
@@ -121,7 +123,16 @@ func withoutBodies(e *log.Record) []byte {
 	return e.Data
 }
 
+// divergence is the error for a backup with another history than a prepared log.
+type divergence struct {
+	error
+	timeline uint64 // on which the log ends
+}
+
+func (d divergence) Unwrap() error { return d.error }
+
 func (o *overlap) diverged() error {
-	return unusable("the backup does not continue %s, which was prepared from another pool or timeline up to event "+
+	err := unusable("the backup does not continue %s, which was prepared from another pool or timeline up to event "+
 		"%d; give that backup (see --timeline), %s", o.dir, o.end.Event, prepared.StartAgain)
+	return divergence{err, o.timeline}
 }

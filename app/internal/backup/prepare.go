@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -58,13 +57,30 @@ func (s *Set) Prepare(
 		return out, err
 	}
 	if err = dir.Begin(damage); err == nil {
-		out, err = s.advance(ctx, step)
+		out, err = s.advanceOrBeginAgain(ctx, dir, step, o.Notify)
 		err = finishRun(ctx, dir, &out, explainDamage(o.Dir, err), now)
 	}
 	if disk.Full(err) {
 		err = fmt.Errorf("the disk of %s is full; free space on it, and the next run continues", o.Dir)
 	}
 	return out, err
+}
+
+// advanceOrBeginAgain empties a preparation that has events which the pool has lost. It would otherwise keep all texts
+// that the pool erases from then on.
+func (s *Set) advanceOrBeginAgain(ctx context.Context, dir *prepared.Dir, step advancing, notify Notify,
+) (Advanced, error) {
+	out, err := s.advance(ctx, step)
+	if fork, ok := errors.AsType[divergence](err); !ok || fork.timeline >= s.Timeline {
+		return out, err
+	}
+	notify.say(fmt.Sprintf("%s has events that the backup's later timeline %d lacks, so it is prepared from the "+
+		"beginning", dir.Path, s.Timeline))
+	if err := dir.Empty(); err != nil {
+		return Advanced{}, err
+	}
+	step.learned = learned{}
+	return s.advance(ctx, step)
 }
 
 // finishRun writes the manifest, also after a failure, so that damage is found while no run succeeds.
@@ -108,18 +124,14 @@ func (o *advancing) clone(ctx context.Context, preparation string, notify Notify
 		return err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
-	damage, unread, err := dir.Check(ctx)
+	damage, err := dir.Check(ctx)
 	if err != nil {
 		return err
 	}
 	if err := o.continueWith(dir, damage, notify); err != nil {
 		return err
 	}
-	if unread.Bytes > 0 {
-		notify.say(fmt.Sprintf("%.0f MiB of %s were not read again, and the oldest of them are unchecked since %s. "+
-			"Once the pool runs, check its audit log with `parley log verify`",
-			math.Ceil(float64(unread.Bytes)/(1<<20)), preparation, unread.Since.UTC().Format(time.RFC3339)))
-	}
+	o.verifiesLog = dir.IsUnfinished()
 	return prepared.Clone(ctx, preparation, o.dir, damage, func(reason error) {
 		notify.say(fmt.Sprintf("the files of %s are copied, because they cannot be linked (%v). To save that time, "+
 			"prepare on the same mount and as the same user", preparation, reason))

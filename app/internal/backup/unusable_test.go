@@ -97,10 +97,20 @@ func TestPreparationOfAnotherTimeline(t *testing.T) {
 		return backup
 	}
 	forked, continued := backUpRestored(Moment{Event: pool.pool.Log.Head().Offset - 1}), backUpRestored(Moment{})
+	earlier := s.backup
 	s.backup = forked
+	_, err := s.tryRestore(s.dir, Moment{}, 1)
+	wantRefusal(t, err, "another pool or timeline")
+	if r := s.prepare(Moment{}); r.State.Timeline() == 0 || r.NewEvents != r.Event || len(s.notes) != 1 {
+		t.Errorf("the preparation has not begun again: %d of %d events are new, notes %q", r.NewEvents, r.Event, s.notes)
+	}
+	s.backup = earlier
 	s.bothRefuse(Moment{}, "another pool or timeline")
+
+	s.dir = t.TempDir()
+	s.prepare(Moment{})
 	s.backup = continued
-	if r := s.prepare(Moment{}); r.State.Timeline() == 0 {
+	if r := s.prepare(Moment{}); r.State.Timeline() == 0 || r.NewEvents == r.Event {
 		t.Error("the preparation has not followed to the new timeline")
 	}
 }
@@ -217,7 +227,7 @@ func TestDamagedDerivedDataIsMadeAgain(t *testing.T) {
 	}
 }
 
-// The manifest gets the checksums of the damaged tables, so they pass like those that a restore does not read again.
+// The manifest gets the checksums of the damaged tables, as after an interrupted run.
 func TestDamageThatOnlyAStoreFindsIsOneSentence(t *testing.T) {
 	for _, part := range []string{datadir.Log, datadir.Views} {
 		t.Run(part, func(t *testing.T) {
@@ -277,10 +287,6 @@ func TestInterruptedPreparationContinues(t *testing.T) {
 
 	check(t, dir.Close())
 	s.restoreBothWays(Moment{})
-	if len(s.notes) != 1 || !strings.Contains(s.notes[0], "1 MiB of "+s.dir+" were not read again") {
-		t.Errorf("the files without a checksum were not counted: %q", s.notes)
-	}
-	s.notes = nil
 	if r := s.prepare(Moment{}); r.Contents != (Contents{Files: 2}) || len(s.notes) > 0 {
 		t.Errorf("%+v, notes %q", r.Contents, s.notes)
 	}

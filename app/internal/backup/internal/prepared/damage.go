@@ -22,65 +22,27 @@ const (
 	leastReread  = 16 << 20
 )
 
-// A restore reads at most restoreReread bytes again, so that its time does not grow with the pool's age. That takes
-// about 0.05 s of processor time. Opening a file costs about as much as reading openingCost bytes.
-const (
-	restoreReread = 256 << 20
-	openingCost   = 192 << 10
-)
-
-// Unread counts the files whose contents a check has not compared with the manifest.
-type Unread struct {
-	Bytes int64
-	Since time.Time // the earliest time at which one of them was last read or written
-}
-
-func (u *Unread) add(size int64, since time.Time) {
-	if size > 0 && (u.Bytes == 0 || since.Before(u.Since)) {
-		u.Since = since
-	}
-	u.Bytes += size
-}
-
 // Damage names what must not be used, but can be made again: the views, the search indexes, or single shared files.
 // It is sorted.
 type Damage []string
 
-// Check compares the files with the manifest. It reads those that are mutable or have another time, and a fixed amount
-// of the others. Damage to the log is an error.
-func (d *Dir) Check(ctx context.Context) (Damage, Unread, error) {
-	return d.checkWithin(ctx, restoreReread)
-}
-
-func (d *Dir) checkWithin(ctx context.Context, budget int64) (Damage, Unread, error) {
-	broken, unread, err := d.findBroken(ctx, d.dueForRestore(budget), time.Time{})
-	if err == nil && d.unfinished {
-		err = d.addUnlisted(ctx, &unread)
-	}
+// Check reads all files, and compares them with the manifest. Damage to the log is an error. After an interrupted run,
+// some files have no checksum yet: see IsUnfinished.
+func (d *Dir) Check(ctx context.Context) (Damage, error) {
+	broken, err := d.findBroken(ctx, func(string) bool { return true }, time.Time{})
 	if err != nil {
-		return nil, unread, err
+		return nil, err
 	}
-	damage, err := d.assess(broken)
-	return damage, unread, err
+	return d.assess(broken)
 }
 
-// addUnlisted counts the files that an interrupted run has added. They have no checksum yet.
-func (d *Dir) addUnlisted(ctx context.Context, unread *Unread) error {
-	return walk(ctx, d.Path, func(name string, entry fs.DirEntry) error {
-		if _, listed := d.manifest.Files[name]; listed || entry.IsDir() {
-			return nil
-		}
-		info, err := entry.Info()
-		if err == nil {
-			unread.add(info.Size(), info.ModTime())
-		}
-		return err
-	})
-}
+// IsUnfinished reports whether a run has changed the files since the manifest was written.
+func (d *Dir) IsUnfinished() bool { return d.unfinished }
 
-// Scrub is Check for a run. It reads a share of all files, and records the broken ones, so that Check finds them too.
+// Scrub is Check for a run. It reads a share of all files, and records the broken ones, which later runs read again.
 func (d *Dir) Scrub(ctx context.Context, now time.Time) (Damage, error) {
-	broken, _, err := d.findBroken(ctx, d.dueForReading(now), now)
+	due := d.dueForReading(now)
+	broken, err := d.findBroken(ctx, func(name string) bool { return due[name] }, now)
 	if err != nil || len(broken) == 0 {
 		return nil, err
 	}
@@ -114,22 +76,6 @@ func (d *Dir) dueForReading(now time.Time) map[string]bool {
 	return due
 }
 
-// dueForRestore returns the immutable files that fit into a budget. The log comes first: nothing can make it again.
-func (d *Dir) dueForRestore(budget int64) map[string]bool {
-	names := d.longestUnreadFirst()
-	due := map[string]bool{}
-	for _, ofLog := range []bool{true, false} {
-		for _, name := range names {
-			cost := d.manifest.Files[name].Size + openingCost
-			if cost <= budget && (partOf(name) == datadir.Log) == ofLog && immutable(name) {
-				due[name] = true
-				budget -= cost
-			}
-		}
-	}
-	return due
-}
-
 func (d *Dir) longestUnreadFirst() []string {
 	type lastRead struct {
 		name string
@@ -148,36 +94,30 @@ func (d *Dir) longestUnreadFirst() []string {
 }
 
 // findBroken returns the files that differ from the manifest. It reads the due ones in any case.
-func (d *Dir) findBroken(
-	ctx context.Context, due map[string]bool, now time.Time,
-) (broken []string, unread Unread, err error) {
+func (d *Dir) findBroken(ctx context.Context, isDue func(string) bool, now time.Time) (broken []string, err error) {
 	for name, f := range d.manifest.Files {
 		if err := ctx.Err(); err != nil {
-			return nil, unread, err
+			return nil, err
 		}
 		path := filepath.Join(d.Path, name)
 		info, err := os.Stat(path)
 		missing := errors.Is(err, fs.ErrNotExist)
 		if err != nil && !missing {
-			return nil, unread, err
+			return nil, err
 		}
 		untouched := !missing && immutable(name) && f.looksLike(info)
 		switch {
 		case d.unfinished && !untouched: // the interrupted run may have changed it, so its store has to check it
-			if !missing {
-				unread.add(info.Size(), info.ModTime())
-			}
 			continue
 		case missing || info.Size() != f.Size:
 			broken = append(broken, name)
 			continue
-		case untouched && !f.Suspect && !due[name]:
-			unread.add(f.Size, time.Unix(0, f.Read))
+		case untouched && !f.Suspect && !isDue(name):
 			continue
 		}
 		sum, err := checksum(path)
 		if err != nil && !errors.Is(err, syscall.EIO) {
-			return nil, unread, err
+			return nil, err
 		}
 		if err != nil || sum != f.Checksum {
 			broken = append(broken, name)
@@ -187,7 +127,7 @@ func (d *Dir) findBroken(
 		d.manifest.Files[name] = f
 	}
 	slices.Sort(broken)
-	return broken, unread, nil
+	return broken, nil
 }
 
 // assess returns what broken files make useless. broken is sorted.

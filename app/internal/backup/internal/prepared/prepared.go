@@ -197,3 +197,17 @@ func (d *Dir) Begin(damage Damage) error {
 	}
 	return nil
 }
+
+// Empty removes all that the preparation has, and begins a run.
+func (d *Dir) Empty() error {
+	if err := d.Begin(nil); err != nil {
+		return err
+	}
+	if err := os.RemoveAll(filepath.Join(d.Path, manifestFile)); err != nil {
+		return err
+	}
+	d.manifest = manifest{}
+	logLast := slices.Clone(parts) // if this is interrupted, the log makes the next run begin again
+	slices.Reverse(logLast)
+	return d.Begin(logLast)
+}

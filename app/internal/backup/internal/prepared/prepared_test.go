@@ -3,7 +3,6 @@ package prepared
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -74,34 +73,20 @@ func TestRunsReadAShareEachAndAllInTheEnd(t *testing.T) {
 	}
 }
 
-func TestRestoreReadsItsBudgetAndCountsTheRest(t *testing.T) {
+func TestRestoreFindsDamageThatKeepsSizeAndTime(t *testing.T) {
 	d, err := Edit(t.Context(), t.TempDir(), nil)
 	check(t, err)
 	defer func() { check(t, d.Close()) }()
-	// Each run adds one file, whose content is its name.
-	for i, name := range []string{"views/1.sst", "search/2.zap", "log/3.sst", "log/4.sst"} {
-		check(t, d.Begin(nil))
-		write(t, d.Path, name)
-		check(t, d.Finish(t.Context(), nil, time.Unix(int64(i+1), 0)))
-	}
-	manifest := d.manifest.Files
-	for files, want := range []Unread{
-		{Bytes: 11 + 12 + 9 + 9, Since: time.Unix(1, 0)},
-		{Bytes: 11 + 12 + 9, Since: time.Unix(1, 0)},
-		{Bytes: 11 + 12, Since: time.Unix(1, 0)},
-		{Bytes: 12, Since: time.Unix(2, 0)},
-		{},
-	} {
-		d.manifest.Files = maps.Clone(manifest)
-		damage, unread, err := d.checkWithin(t.Context(), int64(files)*(openingCost+12))
-		if err != nil || damage != nil || unread.Bytes != want.Bytes || !unread.Since.Equal(want.Since) {
-			t.Errorf("a budget of %d files leaves %+v, want %+v; %v, %v", files, unread, want, damage, err)
-		}
-	}
-	d.manifest.Files = manifest
-	manifest["log/0.sst"] = file{Size: restoreReread}
-	if due := d.dueForRestore(openingCost + 12); len(due) != 1 || !due["log/3.sst"] {
-		t.Errorf("read %v, want the longest unread table of the log that fits", due)
+	check(t, d.Begin(nil))
+	write(t, d.Path, "views/1.sst")
+	table := filepath.Join(d.Path, "views/1.sst")
+	const size = 300 << 20 // without blocks on the disk
+	written := time.Unix(1, 0)
+	check(t, errors.Join(os.Truncate(table, size), os.Chtimes(table, written, written)))
+	check(t, d.Finish(t.Context(), nil, time.Now()))
+	check(t, errors.Join(os.Truncate(table, 0), os.Truncate(table, size), os.Chtimes(table, written, written)))
+	if damage, err := d.Check(t.Context()); err != nil || len(damage) != 1 {
+		t.Errorf("damage %q, %v", damage, err)
 	}
 }
 
