@@ -78,6 +78,8 @@ type Config struct {
 	// Attempts and OtherAttempts keep wrong passwords from locking accounts: see logins.Directories. Both may be nil.
 	Attempts      *lockout.Ledger
 	OtherAttempts func(ctx context.Context, user event.UserID) []lockout.History
+	// Trial says that the pool is a trial copy, which asks no directory.
+	Trial bool
 	// Unchallenged lets clients on this host sign in without a password. It is for the sandbox.
 	Unchallenged bool
 	Provider     *provider.Provider // another service through which users can sign in; nil: there is none

@@ -17,6 +17,7 @@ func (f *Front) newAuth() *signin.Service {
 	return signin.New(signin.Config{
 		Node: c.Node, Pool: f.commands, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
 		Admission: c.Admission, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Unchallenged: c.Unchallenged,
+		Trial:    c.Trial,
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
 		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now, Lifetime: c.SignInLifetime,
 		CheckSignOn: f.CheckSignOn, CheckCapacity: f.checkCapacity,

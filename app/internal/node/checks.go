@@ -126,7 +126,7 @@ func (n *Node) checks() []ops.Check {
 			Detail: func() string { return n.views.Progress(r.Name()).String() }})
 	}
 	for i, c := range out {
-		if n.jobs.Trial && (c.Name == "feeds" || c.Name == "archive-files") {
+		if n.jobs.Trial && (c.Name == "feeds" || c.Name == "archive-files" || c.Name == "directory") {
 			c.Run = quick(func() error { return ops.Unchecked("a trial copy archives nothing") })
 		}
 		named := func(ctx context.Context) error { return health.NameShortage(n.withFailingJobs(c.Name, c.Run(ctx))) }

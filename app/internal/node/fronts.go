@@ -132,7 +132,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 	f := browser.New(browser.Config{Node: n.id, Tickets: tickets, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics, DigestMD5: n.cfg.SIP.DigestMD5,
-		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now,
+		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now, Trial: n.jobs.Trial,
 		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
 		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
 		Policies: &n.agent.Policies, ReadFile: n.fileReader.Read, Log: n.log,

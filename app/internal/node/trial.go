@@ -13,8 +13,9 @@ import (
 	"parley/webfront/admin/core"
 )
 
-// A trial copy is fenced in four places: its configuration has no outside services, the runner starts no job that is
-// marked Outside, the guard of destinations admits no writer, and the admin API refuses what would start one.
+// A trial copy is fenced in five places: its configuration has no outside services, the runner starts no job that is
+// marked Outside, the guard of destinations admits no writer, the admin API refuses what would start one, and a sign-in
+// asks no directory.
 
 var errTrial = chat.Refuse(chat.CodeConflict, "%v", destination.ErrTrial)
 
@@ -53,9 +54,25 @@ func refuseOutsideWrites(o *core.Options) {
 	o.BackUp = func(context.Context, event.Principal, bool) (adminapi.BackupResult, error) {
 		return adminapi.BackupResult{}, errTrial
 	}
+	o.Directories = unaskedDirectories{o.Directories}
 	o.FeedOps.Check = func(string, *event.FeedInfo, bool) error { return errTrial } // the check tries the target
 	o.FeedOps.MayRetire = func() error {
 		return chat.Refuse(chat.CodeConflict, "nothing was retired: this pool is a trial copy, and the files belong "+
 			"to production, which may have newer legal holds; run the command there")
 	}
+}
+
+// unaskedDirectories keeps a trial copy from signing in at a directory: its password may be outdated, and would then
+// lock the account that production reads with.
+type unaskedDirectories struct{ adminapi.Directories }
+
+var errAsksNoDirectory = chat.Refuse(chat.CodeConflict, "this pool is a trial copy, and asks no directory")
+
+func (unaskedDirectories) Try(context.Context, *event.DirectoryInfo, string) error {
+	return errAsksNoDirectory
+}
+
+func (unaskedDirectories) Sync(context.Context, string, chat.Origin, adminapi.SyncDirectory, bool, func(string, int),
+) (adminapi.DirectoryRun, error) {
+	return adminapi.DirectoryRun{}, errAsksNoDirectory
 }

@@ -43,6 +43,8 @@ type Directories struct {
 	Attempts *lockout.Ledger  // the passwords that this node has sent to directories
 	// OtherAttempts asks the other nodes for theirs; nil: there are no other nodes.
 	OtherAttempts func(ctx context.Context, user event.UserID) []lockout.History
+	// Trial says that the pool is a trial copy. It asks no directory, where wrong passwords would lock real accounts.
+	Trial bool
 
 	refused sync.Map // refusal by the name of the directory
 	outages ldapconn.Outages
@@ -237,6 +239,9 @@ func (d *Directories) bind(c *ldapconn.Conn, dn, password string) error {
 
 // use calls work with a connection of the account that reads, at the first server that is available.
 func (d *Directories) use(ctx context.Context, src *chat.Source, work func(*ldapconn.Conn) error) error {
+	if d.Trial {
+		return errors.New("this pool is a trial copy, and asks no directory")
+	}
 	if v, ok := d.refused.Load(src.Name); ok {
 		if r := v.(refusal); r.secret == string(src.Secret.Sealed) && time.Now().Before(r.until) {
 			return r.err

@@ -30,6 +30,7 @@ type Config struct {
 	Admission      *admission.Queue
 	Attempts       *lockout.Ledger
 	OtherAttempts  func(ctx context.Context, user event.UserID) []lockout.History
+	Trial          bool
 	Unchallenged   bool
 	Provider       *provider.Provider
 	CallbackPath   string // to which the provider sends the browser back
@@ -57,9 +58,11 @@ type Service struct {
 // New returns a service.
 func New(c Config) *Service {
 	return &Service{
-		cfg:         c,
-		directories: logins.Directories{Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts},
-		binds:       make(chan struct{}, maxBinds),
+		cfg: c,
+		directories: logins.Directories{
+			Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Trial: c.Trial,
+		},
+		binds: make(chan struct{}, maxBinds),
 	}
 }
 
