@@ -10,14 +10,18 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
+
+	"parley/internal/export/verdict"
 )
 
 // Checkpoint is the state of a pool's log: the number of its events and the hash of the Merkle tree over them. Its text
-// is a C2SP tlog-checkpoint with the lines origin, size and hash (base64).
+// is a C2SP tlog-checkpoint with the lines origin, size and hash (base64), and an extension line for each loss.
 type Checkpoint struct {
 	Origin string // the name of the pool's key
 	Size   int64  // events
 	Root   tlog.Hash
+	// Losses has the rollbacks and recoveries in the log, and then the losses that the signer suspects.
+	Losses []verdict.Loss `json:",omitempty"`
 }
 
 // MaxCheckpoint is the maximum size of a signed checkpoint in bytes. C2SP signed-note asks for at least 16 signatures, and those
@@ -53,8 +57,15 @@ func Saved(checkpoint []byte) []byte {
 	return append(bytes.TrimRight(lines(checkpoint), "\n"), '\n')
 }
 
+// lossLine has the cause of a loss, its event, its beginning and its end, and whether the beginning is an estimate.
+const lossLine = "loss %s %d %d %d %t"
+
 func (c Checkpoint) text() string {
-	return fmt.Sprintf("%s\n%d\n%s\n", c.Origin, c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
+	text := fmt.Appendf(nil, "%s\n%d\n%s\n", c.Origin, c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
+	for _, l := range c.Losses {
+		text = fmt.Appendf(text, lossLine+"\n", l.Cause, uint64(l.Event), int64(l.Since), int64(l.Until), l.Noticed)
+	}
+	return string(text)
 }
 
 // OpenCheckpoint reads a signed checkpoint. All verifiers must have signed it. The first is the pool's own, and its
@@ -142,7 +153,7 @@ func checkSignature(text, line string, verifiers []note.Verifier) error {
 // ParseCheckpoint reads the text of a checkpoint whose signatures were checked before.
 func ParseCheckpoint(text string) (Checkpoint, error) {
 	lines := strings.Split(text, "\n")
-	if len(lines) != 4 || lines[3] != "" {
+	if len(lines) < 4 || lines[len(lines)-1] != "" {
 		return Checkpoint{}, fmt.Errorf("the checkpoint does not have the three lines origin, size and hash")
 	}
 	c := Checkpoint{Origin: lines[0]}
@@ -152,6 +163,13 @@ func ParseCheckpoint(text string) (Checkpoint, error) {
 	}
 	if c.Root, err = tlog.ParseHash(lines[2]); err != nil {
 		return Checkpoint{}, fmt.Errorf("the checkpoint has no valid hash: %w", err)
+	}
+	for _, line := range lines[3 : len(lines)-1] {
+		var l verdict.Loss
+		if _, err := fmt.Sscanf(line, lossLine, &l.Cause, &l.Event, &l.Since, &l.Until, &l.Noticed); err != nil {
+			return Checkpoint{}, fmt.Errorf("the checkpoint has a line after origin, size and hash that names no loss")
+		}
+		c.Losses = append(c.Losses, l)
 	}
 	// Base64 has spare bits at its end that decoding ignores, so compare with what we would write.
 	if text != c.text() {

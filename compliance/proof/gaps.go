@@ -44,6 +44,7 @@ func (r *Report) gaps() (l gapList) {
 		l = append(l, r.Supervision.limits...)
 	}
 	l.addLosses(r)
+	l.addDoubts(r)
 	for _, p := range r.WallNotInForce {
 		l.limit(verdict.TimeNotCovered,
 			fmt.Sprintf("The barrier was not in force from %s to %s.",

@@ -56,8 +56,30 @@ func (v *verifier) findLosses() {
 			r.noteLoss(loss)
 		}
 	}
+	if r.Case == nil { // nobody signs the context of a feed, so its sender could have left the records out
+		for _, loss := range r.Checkpoint.Losses {
+			if !loss.IsSuspected() && loss.Touches(span) {
+				r.noteLoss(loss)
+			}
+		}
+	}
 	if r.lossesUnstated && v.indexed != nil && len(r.losses) == 0 {
 		r.looksRestored = slices.ContainsFunc(r.Rotations, v.looksLikeRestore)
+	}
+}
+
+// addDoubts adds the losses of the checkpoint that may reach into the period, although the log does not say so.
+func (l *gapList) addDoubts(r *Report) {
+	end := r.periodEnd()
+	for _, loss := range r.Checkpoint.Losses {
+		beginsLater := end != 0 && loss.Since > end
+		isNamed := slices.ContainsFunc(r.losses, func(named verdict.Loss) bool { return named.Event == loss.Event })
+		switch {
+		case loss.IsSuspected() && !beginsLater:
+			*l = append(*l, loss.SuspectedGap())
+		case loss.Noticed && beginsLater && !isNamed:
+			*l = append(*l, loss.EstimateGap())
+		}
 	}
 }
 

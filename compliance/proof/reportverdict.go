@@ -5,6 +5,7 @@ package proof
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -27,7 +28,12 @@ func understates(reported []event.Period, losses []verdict.Loss) bool {
 
 // signedReport returns what a verifier knows of a report before it reads the events.
 func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Report, error) {
-	r := &Report{Checkpoint: Checkpoint{Size: p.Size}, SureUntil: p.SureUntil}
+	text, _, _ := strings.Cut(string(checkpoint), "\n\n")
+	signed, err := ParseCheckpoint(text + "\n")
+	if err != nil {
+		return nil, err
+	}
+	r := &Report{Checkpoint: signed, SureUntil: p.SureUntil}
 	if keys != nil {
 		for _, rotation := range keys.Rotations {
 			e, err := event.ParseHead(rotation.Offset, rotation.At, rotation.Event)

@@ -339,8 +339,21 @@ func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
 	return a.changeMember(w, r, out, func(ctx context.Context) error { return a.Pool.Add(ctx, b.ID, b.Addr, b.Standby) })
 }
 
+// removeLeftOut removes a node that is no member any more, because a recovery left it out.
+func (a *API) removeLeftOut(w http.ResponseWriter, r *http.Request) error {
+	out := adminapi.MemberChanged{Action: "remove", Node: event.NodeID(r.PathValue("member"))}
+	out.WhatIf = core.AsksWhatIf(r)
+	if err := a.GiveUpNode(r.Context(), core.CallerOf(r).Who, out.Node, out.WhatIf); err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, out)
+}
+
 func (a *API) removeMember(w http.ResponseWriter, r *http.Request) error {
 	id, err := a.member(r)
+	if err != nil && a.GiveUpNode != nil {
+		return a.removeLeftOut(w, r)
+	}
 	if err != nil {
 		return err
 	}

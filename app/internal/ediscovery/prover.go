@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
@@ -19,6 +20,7 @@ import (
 	"parley/compliance/proof/contents"
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/disclosure"
+	"parley/internal/export/verdict"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/eventindex"
 	"parley/log"
@@ -47,6 +49,8 @@ type Prover struct {
 	CommitIndex func(context.Context) (*eventindex.Snapshot, event.Offset, error)
 
 	AwaitReceipts func(context.Context, event.Offset) error // returns when Receipts has the event
+	// Suspected returns the losses that the node cannot rule out, and of which the log says nothing. It may be nil.
+	Suspected func(context.Context) ([]verdict.Loss, error)
 }
 
 // Views is what a node has derived from its log.
@@ -99,7 +103,10 @@ func (p *Prover) sign(ctx context.Context) (size int64, signed []byte, by note.S
 	if err := p.Views.Settle(ctx); err != nil {
 		return 0, nil, nil, err
 	}
-	s := p.Views.State()
+	s, losses, err := p.stateWithLosses(ctx)
+	if err != nil {
+		return 0, nil, nil, err
+	}
 	key, err := p.Keys.Signing(p.Node, s.SigningKeys().Active())
 	if err != nil {
 		return 0, nil, nil, chat.Refuse(chat.CodeUnavailable, "the node cannot sign a checkpoint: %v", err)
@@ -113,12 +120,46 @@ func (p *Prover) sign(ctx context.Context) (size int64, signed []byte, by note.S
 	if err != nil {
 		return 0, nil, nil, fmt.Errorf("compute the root of the first %d events: %w", size, err)
 	}
-	signed, err = proof.Checkpoint{Origin: key.Name(), Size: size, Root: root}.Sign(key)
+	signed, err = proof.Checkpoint{Origin: key.Name(), Size: size, Root: root, Losses: losses}.Sign(key)
 	if err != nil || !p.Trial {
 		return size, signed, key, err
 	}
 	mark, err := proof.TrialMark(key)
 	return size, append(signed, mark...), key, err
+}
+
+// stateWithLosses returns the present state, and the losses that its checkpoint must state. A restore needs no line,
+// because its event directly follows the last one that it has kept.
+func (p *Prover) stateWithLosses(ctx context.Context) (s *chat.State, losses []verdict.Loss, err error) {
+	var suspected []verdict.Loss
+	if p.Suspected != nil { // first, because a suspicion can turn into an event at any moment
+		if suspected, err = p.Suspected(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
+	s = p.Views.State()
+	if s.Timeline() != 0 && s.Uses(event.Format08) { // release 0.7 reads no checkpoint with such lines
+		losses, err = disclosure.Losses(ctx, p, p.Index, s.Offset())
+	}
+	losses = slices.DeleteFunc(losses, func(l verdict.Loss) bool { return l.Cause == verdict.Restore })
+	return s, append(losses, suspected...), err
+}
+
+// checkGivenCheckpoint refuses the size of a caller's checkpoint that is ahead of the log, or may omit a loss.
+func (p *Prover) checkGivenCheckpoint(ctx context.Context, size int64) error {
+	s, losses, err := p.stateWithLosses(ctx)
+	isLater := func(l verdict.Loss) bool { return l.IsSuspected() || uint64(l.Event) > uint64(size) }
+	switch {
+	case err != nil:
+		return err
+	case uint64(size) > uint64(s.Offset()):
+		return tooLong(size, int64(s.Offset()))
+	case slices.ContainsFunc(losses, isLater):
+		return chat.Refuse(chat.CodeConflict, "the pool suspects a loss of events, or has recorded one after this "+
+			"checkpoint, and the proof must say so. Make the proof without --checkpoint; you can give the checkpoint "+
+			"with --since")
+	}
+	return nil
 }
 
 // tooLong refuses a checkpoint that the caller has, because this log cannot continue it.
@@ -158,8 +199,8 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 		if size, signed, _, err = p.sign(ctx); err != nil {
 			return out, err
 		}
-	} else if head := p.Views.State().Offset(); uint64(size) > uint64(head) {
-		return out, tooLong(size, int64(head))
+	} else if err := p.checkGivenCheckpoint(ctx, size); err != nil {
+		return out, err
 	}
 	s := p.Views.State()
 	f, _ := s.Feed(feed)

@@ -11,6 +11,7 @@ import (
 	"parley/app/internal/datadir/orders"
 	"parley/internal/base/jobs"
 	"parley/internal/export/disclosure"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode"
@@ -137,32 +138,69 @@ func extendLoss(histories []raftnode.OldHistory, records []lossRecord) *chat.Rec
 	return command
 }
 
-// unrecordedLoss warns the sender of a proof while the audit log may understate what a recovery has lost.
-func (n *Node) unrecordedLoss(ctx context.Context) string {
-	const effect = ", so proofs can lack messages without saying so. "
-	const unreadable = "this node cannot read the pool's recoveries" + effect + "Let an operator run `parley doctor`"
+// suspectedLosses returns the losses that this node cannot rule out, and of which the audit log says nothing yet.
+func (n *Node) suspectedLosses(ctx context.Context) (losses []verdict.Loss, err error) {
+	if n.mayBeRolledBack() {
+		losses = append(losses, verdict.Loss{Cause: verdict.Rollback})
+	}
+	leftOut, err := n.unaccountedNodes(ctx)
+	if len(leftOut) > 0 {
+		since := slices.Min(slices.Collect(maps.Values(leftOut)))
+		losses = append(losses, verdict.Loss{Cause: verdict.Recovery, Since: since})
+	}
+	return losses, err
+}
+
+// unaccountedNodes returns the left-out nodes that may have events beyond the recorded losses, each with the time of
+// the last event that its recovery has kept.
+func (n *Node) unaccountedNodes(ctx context.Context) (map[event.NodeID]event.Time, error) {
 	if n.raft.Recoveries() == 0 {
-		return ""
+		return nil, nil
 	}
 	records, err := n.lossRecords(ctx)
-	if err != nil {
-		return unreadable
-	}
-	if len(records) == 0 { // the pool serves nobody until the event is written
-		return ""
-	}
-	if command := extendLoss(n.raft.OldHistories(), records); command != nil {
-		return command.Recovery.Reason + ", and the audit log does not say so yet" + effect + "Repeat this in a minute"
+	if err != nil || len(records) == 0 { // the pool serves nobody until the event is written
+		return nil, err
 	}
 	events, err := n.eventsOfKinds(ctx, records[0].Offset, event.KindPoolRecovered, event.KindNodeStarted)
 	if err != nil {
-		return unreadable
+		return nil, err
 	}
-	if away := stillAway(events, n.hasShownLog); len(away) > 0 {
-		return "the pool was recovered without " + event.And(away) + ", and cannot tell yet whether people went on " +
-			"posting there" + effect + "Ask an operator before you hand over a proof for the time since the recovery"
+	forks := map[event.NodeID]event.Time{}
+	for _, id := range stillAway(events, n.hasShownLog) {
+		for _, r := range records {
+			if slices.Contains(r.recovered.Lost, id) {
+				forks[id] = r.recovered.After
+			}
+		}
 	}
-	return ""
+	if command := extendLoss(n.raft.OldHistories(), records); command != nil {
+		for _, id := range command.Recovery.Lost {
+			forks[id] = command.Recovery.After
+		}
+	}
+	return forks, nil
+}
+
+// giveUpNode ends the time in which a left-out node that will not return may have accepted messages. It returns
+// chat.ErrNotFound for any other node.
+func (n *Node) giveUpNode(ctx context.Context, by event.Principal, id event.NodeID, whatIf bool) error {
+	leftOut, err := n.unaccountedNodes(ctx)
+	fork, isLeftOut := leftOut[id]
+	switch {
+	case err != nil:
+		return err
+	case !isLeftOut:
+		return chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", id)
+	case whatIf:
+		return nil
+	}
+	request := n.agent.Request(&chat.RecordRecovery{ExtendsLoss: true, Recovery: event.PoolRecovered{
+		Lost: []event.NodeID{id}, After: fork, Reason: fmt.Sprintf("%s has removed %s for good", by, id)}})
+	out, err := n.agent.Do(ctx, request)
+	if err != nil {
+		return err
+	}
+	return n.views.CatchUp(ctx, out.Offset)
 }
 
 // stillAway returns the nodes that a recovery left out, and of whose later events the pool knows nothing. events has

@@ -187,7 +187,7 @@ func (n *Node) openReaders() error {
 	n.prover = &ediscovery.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views,
 		Base: n.views.CheckedSnapshot, Receipts: n.views.Receipts.Rows,
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
-	n.prover.AwaitReceipts = n.views.Receipts.WaitFor
+	n.prover.AwaitReceipts, n.prover.Suspected = n.views.Receipts.WaitFor, n.suspectedLosses
 	n.archives.Added, n.archives.Spool, n.prover.Shared = n.adapters, n.spool, n.archives.SharedFiles()
 	n.prover.CommitIndex, n.prover.Trial = n.agent.CommitIndex, n.jobs.Trial
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.Members

@@ -10,7 +10,7 @@ import (
 
 // Loss is a time of which the audit log may lack confirmed events, because the pool continued from older data.
 type Loss struct {
-	Event event.Offset `json:"event"` // the PoolRecovered
+	Event event.Offset `json:"event"` // the PoolRecovered; 0: the loss is only suspected, and has no end
 	Cause GapKind      `json:"cause"` // Restore, Rollback or Recovery
 	Since event.Time   `json:"since"` // 0: not known
 	Until event.Time   `json:"until"`
@@ -58,6 +58,30 @@ func (l Loss) Gap() Gap {
 			"The proof cannot show how many.", cause, since, Moment(l.Until), earlier),
 		Line: fmt.Sprintf("the pool was restored or recovered, and any events from %s to %s are lost",
 			exactSince, l.Until)}
+}
+
+// IsSuspected reports whether the pool could not rule out a loss of which its audit log says nothing.
+func (l Loss) IsSuspected() bool { return l.Event == 0 }
+
+// SuspectedGap returns the gap of a loss that IsSuspected.
+func (l Loss) SuspectedGap() Gap {
+	if l.Cause == Rollback {
+		return Gap{Kind: Rollback, Partial: true,
+			Text: "The server could not rule out that it runs on an older copy of its data, so messages and other " +
+				"records may be lost. Ask for a new proof once it has compared its data with its archives and backups.",
+			Line: "the pool cannot rule out a rollback, so events may be lost"}
+	}
+	return Gap{Kind: Recovery, Partial: true,
+		Text: fmt.Sprintf("The server was recovered without some of its machines, which may have gone on accepting "+
+			"messages. Messages and other records from %s on may be missing.", Moment(l.Since)),
+		Line: fmt.Sprintf("nodes that a recovery left out may have events from %s on", l.Since)}
+}
+
+// EstimateGap returns the gap that a noticed rollback gives a period which ends before its estimated beginning.
+func (l Loss) EstimateGap() Gap {
+	return Gap{Kind: Rollback, Text: fmt.Sprintf("The server was later rolled back to an older copy of its data. The "+
+		"loss probably began at %s, after this period. That is an estimate, so earlier records may be lost too.",
+		Moment(l.Since))}
 }
 
 // LossFinder finds the losses in events, which it gets in order. It needs the recoveries, the starts of nodes, and

@@ -166,11 +166,9 @@ type Options struct {
 	Directories adminapi.Directories
 	// Files has the files that users share; nil: they are neither exported nor imported.
 	Files *files.Service
-	// MayBeRolledBack reports whether the node may run on an old copy of its data, of which its audit log says
-	// nothing yet. It may be nil.
-	MayBeRolledBack func() bool
-	// UnrecordedLoss returns a warning if nodes that a recovery left out may have events of which proofs say nothing.
-	UnrecordedLoss func(context.Context) string
+	// GiveUpNode records that a node which a recovery left out will not return. It refuses any other name with
+	// chat.ErrNotFound. It may be nil.
+	GiveUpNode func(ctx context.Context, by event.Principal, id event.NodeID, whatIf bool) error
 	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
 	Spool func() (dir string, free uint64)
 	// Receipts returns the offset up to which no feed delays a purge; nil: no limit.

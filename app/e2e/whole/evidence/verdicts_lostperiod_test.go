@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/export/verdict"
 	"parley/internal/testutil/suite"
 )
 
@@ -33,5 +34,26 @@ func TestProofOfAFeedThatARestoreHasPausedWarns(t *testing.T) {
 	said := s.run("feed prove --feed jsonl --out", t.TempDir()).Stderr
 	if !strings.Contains(said, "Feed jsonl is paused") {
 		t.Error(said)
+	}
+}
+
+func TestProofsDoubtALeftOutNodeUntilItIsRemoved(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	s := newProofSender(t, 3)
+	s.loseOtherDisks()
+	sinceNow := func() verdict.Verdict {
+		since := s.pool.Events(uint64(s.post().Offset))[0].At.Format(time.RFC3339Nano)
+		files, _ := s.zipByCommand("case export --room Lobby --since " + since)
+		return verdictOn(files, s.pool.ReadFile(publicKeyFile))
+	}
+	for _, node := range s.pool.Nodes[1:] {
+		if v := sinceNow(); v.Result != verdict.ProvenInPart || !v.Has(verdict.Recovery) {
+			t.Errorf("%s may still run, but: %s", node.ID, v.Text(false))
+		}
+		s.run("pool remove --force", node.ID)
+	}
+	if v := sinceNow(); v.Result != verdict.Proven {
+		t.Error(v.Text(false))
 	}
 }

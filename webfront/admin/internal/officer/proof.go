@@ -37,9 +37,6 @@ func (a *API) proofRoutes() []core.Route {
 const trialWarning = "this pool is a trial copy, but it may sign with production's key, so a recipient can take its " +
 	"exports, proofs and checkpoints for those of production. Do not hand them out"
 
-const rollbackWarning = "this node cannot yet rule out that it runs on an old copy of its data, so its proofs can " +
-	"lack messages without saying so. Let an operator run `parley doctor` before you hand anything over"
-
 // proving returns a handler that refuses on a node that cannot sign, and warns if its data may not be production's.
 func (a *API) proving(prove func(http.ResponseWriter, *http.Request, adminapi.Prover) error) core.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
@@ -48,14 +45,6 @@ func (a *API) proving(prove func(http.ResponseWriter, *http.Request, adminapi.Pr
 		}
 		if a.Pool.Node().Trial {
 			core.AddWarnings(w, []string{trialWarning})
-		}
-		if a.MayBeRolledBack != nil && a.MayBeRolledBack() {
-			warnSender(w, r, rollbackWarning)
-		}
-		if a.UnrecordedLoss != nil {
-			if warning := a.UnrecordedLoss(r.Context()); warning != "" {
-				warnSender(w, r, warning)
-			}
 		}
 		return prove(w, r, a.Prover)
 	}
