@@ -111,6 +111,7 @@ const (
 	KindProfileCleared           Kind = 134
 	KindPictureSynced            Kind = 135
 	KindErasureOrdered           Kind = 136
+	KindRemovalDeferred          Kind = 137
 	KindDirectorySet             Kind = 140
 	KindDirectoryRemoved         Kind = 141
 	KindDirectorySynced          Kind = 142
@@ -278,6 +279,7 @@ var declaredKinds = []row{
 	rowOf[ProfileCleared](),
 	rowOf[PictureSynced](),
 	rowOf[ErasureOrdered](),
+	rowOf[RemovalDeferred](),
 	rowOf[DirectorySet](),
 	rowOf[DirectoryRemoved](),
 	rowOf[DirectorySynced](),
@@ -649,6 +651,9 @@ func (*PictureSynced) Kind() Kind { return KindPictureSynced }
 
 // Kind implements Event.
 func (*ErasureOrdered) Kind() Kind { return KindErasureOrdered }
+
+// Kind implements Event.
+func (*RemovalDeferred) Kind() Kind { return KindRemovalDeferred }
 
 // Kind implements Event.
 func (*DirectorySet) Kind() Kind { return KindDirectorySet }
@@ -2025,6 +2030,12 @@ func (m *Reminder) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	wire.Uint(c, 2, &m.Message)
 	wire.Int(c, 3, &m.At)
+}
+
+func (m *RemovalDeferred) code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Messages, (*MessageRef).Code)
+	wire.Int(c, 2, &m.Until)
+	c.Bool(3, &m.WithRoom)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -88,3 +88,25 @@ func (*ErasureOrdered) traits() KindTraits {
 func (e *ErasureOrdered) Covers(o Offset, by Principal, at Time) bool {
 	return o <= e.UpTo && Tenures(e.Addresses).Has(by, at)
 }
+
+// RemovalDeferred takes the place of a removal in the room Meta.Room while automatic deletion is paused, because the
+// pool may have lost a legal hold. The messages are hidden next. After the pause, the pool removes each of them as
+// soon as nothing protects it.
+//
+//wiregen:kind 137
+type RemovalDeferred struct {
+	Messages []MessageRef `wire:"1" siem:"send"` // as in MessagesRemoved
+	Until    Time         `wire:"2" siem:"send"` // as in MessagesRemoved
+	// WithRoom says that the room goes too once it is empty, unless somebody has changed it after this event.
+	WithRoom bool `wire:"3" siem:"send"`
+}
+
+func (*RemovalDeferred) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.8", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No,
+		MayNeedApproval: No, // the rules judge the removal that it replaces
+		SecurityEvent:   Yes, Reveals: RevealsNothing,
+		Sentence: "Ordered a removal for the end of the pause of deletion",
+	}
+}

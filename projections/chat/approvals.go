@@ -211,7 +211,10 @@ func (d decider) approve(c *Approve) (Decision, error) {
 			}
 		}
 	}
-	applicant.Reason = a.Reason
+	applicant.Reason, applicant.Paused = a.Reason, d.Paused
+	if out, err = applicant.deferErasures(plan.Commands[0], out); err != nil {
+		return Decision{}, err
+	}
 	if out, err = accounts.Decider(applicant).WithReason(out); err != nil {
 		return Decision{}, err
 	}

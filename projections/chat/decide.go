@@ -100,7 +100,10 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if d.Complete {
 		return accounts.Decider(d).WithReason(out)
 	}
-	return d.guarded(r.Command, out)
+	if out, err = d.guarded(r.Command, out); err != nil {
+		return out, err
+	}
+	return d.deferErasures(r.Command, out)
 }
 
 // hideCommandIDs gives the events of a decision their stored command id, and has them salted and concealed if the

@@ -41,16 +41,27 @@ func TestPauseRefusesAutomaticDeletion(t *testing.T) {
 			}
 			o.refused(o.ann, purge, CodeConflict, "V4", "")
 
-			o.must(o.ann, &RemoveMessages{Room: o.desk, Messages: o.posts[:1]})
-			o.must(o.ann, texts)
-			o.must(o.ann.AsPool(), texts)
+			wantDeferred(t, o.must(o.ann, &RemoveMessages{Room: o.desk, Messages: o.posts[:1]}).Events)
+			wantDeferred(t, o.must(o.ann, texts).Events)
+			wantDeferred(t, o.must(o.ann.AsPool(), texts).Events)
 			o.must(admin, &RemoveFiles{Room: o.desk, Files: file, Unposted: []event.Time{0}})
 
 			o.must(o.ann, &chatcmd.ResumePool{Seen: o.s.Offset()})
 			for _, c := range automatic {
 				o.must(leader, c)
 			}
+			objecting := o.ann
+			objecting.Paused = true
+			wantDeferred(t, o.must(objecting, texts).Events)
 		})
+	}
+}
+
+func wantDeferred(t *testing.T, events []event.Draft) {
+	t.Helper()
+	texts, ok := events[0].Event.(*event.TextsErased)
+	if !(ok && len(texts.Events) == 0) && events[0].Event.Kind() != event.KindRemovalDeferred {
+		t.Errorf("a pause has not deferred %+v", events[0].Event)
 	}
 }
 

@@ -162,15 +162,12 @@ func (a *API) dropApproval(w http.ResponseWriter, r *http.Request) error {
 func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *struct{}) error {
 	s := a.Pool.State()
 	asked, err := approvalIn(s, r)
-	done := func(at event.Offset, note string) error {
-		return answer.JSON(w, http.StatusOK, adminapi.ApprovalEnded{Approval: asked.Number, Offset: at, Note: note})
-	}
 	if err != nil {
 		e, err := a.core.Repeated(r, o, err)
 		if err != nil {
 			return err
 		}
-		return done(e.Offset, "")
+		return answer.JSON(w, http.StatusOK, adminapi.ApprovalEnded{Approval: asked.Number, Offset: e.Offset})
 	}
 	// The rules check all this again, but a removal first reads its room.
 	if err := cmp.Or(asked.CheckRoles(o.By, o.Roles), s.MayApprove(&asked, o.By, a.Now())); err != nil {
@@ -208,7 +205,15 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 		if order, erases := plan.Commands[0].(*chatcmd.OrderErasure); erases && !core.AsksWhatIf(r) {
 			return a.approveErasure(w, r, o, approval, (*event.ErasureOrdered)(order))
 		}
-		return a.core.Submit(w, r, o, approval, func(out chat.Outcome) error { return done(out.Offset, "") })
+		return a.core.Submit(w, r, o, approval, func(out chat.Outcome) (err error) {
+			ended := adminapi.ApprovalEnded{Approval: asked.Number, Offset: out.Offset}
+			if chat.ErasesOnRequest(plan.Commands[0]) {
+				if ended.Deferred, ended.Note, err = a.noteOnTexts(out.Offset); err != nil {
+					return err
+				}
+			}
+			return answer.JSON(w, http.StatusOK, ended)
+		})
 	}
 	// What holds keep, which versions the messages have and which searches quote them has to be looked up again.
 	x, sel := a.newRemoval(s, room, o), core.Selection{}
@@ -226,7 +231,10 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 		plan.Commands = commandsOf(reqs)
 		return chat.Request{Origin: o, Command: &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}}
 	}
-	return x.run(w, r, sel, func() error { return done(x.offset, a.noteOnCopies(r.Context(), x.earliest)) })
+	return x.run(w, r, sel, func() error {
+		return answer.JSON(w, http.StatusOK, adminapi.ApprovalEnded{Approval: asked.Number, Offset: x.offset,
+			Note: x.note(r.Context()), Deferred: x.deferred})
+	})
 }
 
 func commandsOf(reqs []chat.Request) (out []chat.Command) {

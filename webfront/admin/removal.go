@@ -58,6 +58,9 @@ type removal struct {
 	offset   event.Offset    // of its last event that removed something
 	earliest event.Offset    // of the messages that it takes; 0: none
 
+	deferred bool         // it erases nothing yet, because automatic deletion is paused
+	hiddenAt event.Offset // of the last event that has hidden messages instead
+
 	edits map[event.Principal][]importedEdit // that it takes, by author
 }
 
@@ -344,14 +347,13 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
 	}
 	if core.AsksWhatIf(r) {
+		if !x.hide {
+			x.a.warnOfPause(w)
+		}
 		return x.a.core.ForeseeRemoval(ctx, w, x.messages, append(reqs, words...)...)
 	}
 	if second {
 		return x.a.core.Ask(ctx, w, x.o, commandsOf(reqs)...)
-	}
-	paused, err := x.pausedLeftovers(ctx)
-	if err != nil {
-		return err
 	}
 	if err := x.a.eraseNotesBefore(ctx, reqs, notes); err != nil {
 		return err
@@ -373,8 +375,8 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		}
 		read = now.LastMessage
 	}
-	x.leftovers(ctx, paused)
-	x.a.core.Confirmed(ctx, w, x.offset)
+	x.leftovers(ctx)
+	x.a.core.Confirmed(ctx, w, max(x.offset, x.hiddenAt))
 	return done()
 }
 
@@ -395,6 +397,9 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 			removed += len(c.Messages)
 		}
 		x.offset = res.Offset
+		if err := x.hideIfDeferred(ctx, res.Offset); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -448,33 +453,12 @@ func idOption(ids []uint64) string {
 	return advice
 }
 
-// pausedLeftovers returns the events whose texts belong to nothing already before the removal, if a pause of automatic
-// deletion keeps them.
-func (x *removal) pausedLeftovers(ctx context.Context) (map[event.Offset]bool, error) {
-	paused := map[event.Offset]bool{}
-	if x.hide || x.a.Traces == nil || !x.a.isDeletionPaused() {
-		return paused, nil
-	}
-	commands, err := x.a.Traces.Leftovers(ctx, x.s, x.room.ID)
-	for _, c := range commands {
-		for _, offset := range c.Events {
-			paused[offset] = true
-		}
-	}
-	return paused, err
-}
-
-// leftovers erases the replacement texts, topics and descriptions that belong to nothing any more, except the paused
-// ones.
-func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
-	if x.hide || x.a.Traces == nil {
+// leftovers erases the replacement texts, topics and descriptions that belong to nothing any more.
+func (x *removal) leftovers(ctx context.Context) {
+	if x.hide || x.a.Traces == nil || x.a.isDeletionPaused() {
 		return
 	}
 	commands, err := x.a.Traces.Leftovers(ctx, x.a.Pool.State(), x.room.ID)
-	for _, c := range commands {
-		c.Events = slices.DeleteFunc(c.Events, func(offset event.Offset) bool { return paused[offset] })
-	}
-	commands = slices.DeleteFunc(commands, func(c *chat.EraseTexts) bool { return len(c.Events) == 0 })
 	for _, req := range x.erasing(commands) {
 		if err == nil {
 			req.Origin = req.AsPool() // the pool would do it by itself, so it needs no approval
@@ -488,7 +472,7 @@ func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
 
 func (x *removal) answer(ctx context.Context, w http.ResponseWriter) error {
 	return answer.JSON(w, http.StatusOK, adminapi.MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages,
-		Offset: x.offset, Note: x.a.noteOnCopies(ctx, x.earliest)})
+		Offset: x.offset, Note: x.note(ctx), Deferred: x.deferred})
 }
 
 // removeRoom is submit for the removal of a room.
@@ -499,7 +483,7 @@ func (a *API) removeRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	x.whole, x.until = c, math.MaxInt64
 	return x.run(w, r, core.Selection{}, func() error {
 		return answer.JSON(w, http.StatusOK,
-			adminapi.Removed{Removed: name, Offset: x.offset, Note: a.noteOnCopies(r.Context(), x.earliest)})
+			adminapi.Removed{Removed: name, Offset: x.offset, Note: x.note(r.Context()), Deferred: x.deferred})
 	})
 }
 

@@ -218,7 +218,8 @@ func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDele
 	return &due.DueDeletion, nil
 }
 
-// orderedErasures names each `user erase`. Saying which of them are finished would reveal reviews.
+// orderedErasures names each `user erase`, and the removals that wait for the end of the pause. Saying which erasures
+// of people are finished would reveal reviews.
 func (a *API) orderedErasures(ctx context.Context, s *chat.State) (lines []string) {
 	if a.Traces == nil {
 		return nil
@@ -231,6 +232,20 @@ func (a *API) orderedErasures(ctx context.Context, s *chat.State) (lines []strin
 		const text = "unprotected texts of %s, if `user erase` (event %d) has left any"
 		lines = append(lines, fmt.Sprintf(text, order.User.Address(), order.Offset))
 	}
+	pauses := s.DeletionPauses()
+	if len(pauses) == 0 {
+		return lines
+	}
+	removals, err := a.Traces.DeferredRemovals(ctx, s, pauses[0].Offset)
+	if err != nil {
+		return append(lines, "messages that were removed during the pause: "+err.Error())
+	}
+	for _, removal := range removals {
+		room, _ := s.Room(removal.Room)
+		lines = append(lines, fmt.Sprintf("unprotected messages of room %q that were removed during the pause",
+			room.Info.Name))
+	}
+	lines = slices.Compact(lines)
 	return lines
 }
 

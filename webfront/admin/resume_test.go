@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -103,42 +102,5 @@ func TestResumeCountsFiles(t *testing.T) {
 	if due.Messages != 3 || due.Files != 2 || due.FileBytes != 11 || len(due.Uncounted) > 0 ||
 		len(due.Rooms) != 1 || due.Rooms[0].Files != 2 {
 		t.Errorf("due: %+v", due)
-	}
-}
-
-// During a pause, a removal takes along the texts of its own messages, and no others.
-func TestRemovalDuringAPause(t *testing.T) {
-	t.Run("in the log", func(t *testing.T) {
-		f := newFixture(t)
-		f.removeDuringPause(func() {
-			f.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), &chatcmd.PauseDeletion{Cause: event.PausedByClock})
-		})
-	})
-	t.Run("by an objection", func(t *testing.T) {
-		f := newFixture(t, func(o *core.Options) { o.Deletion = objectingGuard{} })
-		f.removeDuringPause(func() {})
-	})
-}
-
-func (f *fixture) removeDuringPause(pause func()) {
-	f.town()
-	hall := f.openRoom("Hall")
-	const remove = "/rooms/Hall/messages/remove"
-	writeAndReplace := func(user string) event.Offset {
-		f.write(hall, user, "hello")
-		body := `{"user_uri":["` + user + `"],"replace_message":"instead of ` + user + `"}`
-		return want[adminapi.MessagesRemoved](f, 200, "POST", remove, body).Offset
-	}
-	writeAndReplace("alice")
-	f.pool.Advance(50 * 24 * time.Hour)
-	replacement := writeAndReplace("bob")
-	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
-	want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`) // it leaves alice's replacement text
-	pause()
-
-	want[adminapi.MessagesRemoved](f, 200, "POST", remove, `{"user_uri":["bob"],"remove":true}`)
-	erased, ok := f.last().Event.(*event.TextsErased)
-	if !ok || !slices.Equal(erased.Events, []event.Offset{replacement}) {
-		f.t.Errorf("the last event is %+v, want the erasure of the text of event %d", f.last().Event, replacement)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/core"
 )
 
 // maxNamedSearches is the most searches that a warning names, and that one request erases.
@@ -60,7 +61,15 @@ func (a *API) eraseSearches(w http.ResponseWriter, r *http.Request, o chat.Origi
 		return err
 	}
 	done := func(at event.Offset) error {
-		return answer.JSON(w, http.StatusOK, adminapi.SearchesErased{Searches: len(events), Offset: at})
+		deferred, note, err := a.noteOnTexts(at)
+		if err != nil {
+			return err
+		}
+		return answer.JSON(w, http.StatusOK,
+			adminapi.SearchesErased{Searches: len(events), Offset: at, Deferred: deferred, Note: note})
+	}
+	if core.AsksWhatIf(r) {
+		a.warnOfPause(w)
 	}
 	s := a.Pool.State()
 	if err := a.checkErasableSearches(r.Context(), s, events); err != nil {

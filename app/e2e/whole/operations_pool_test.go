@@ -4,6 +4,7 @@ package whole
 
 import (
 	"crypto/sha256"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,9 +26,17 @@ func passDays(w *world) {
 }
 
 // leapAndResume lets more than a day pass at once, which pauses automatic deletion until an operator resumes it.
+// A removal in between only hides its message.
 func leapAndResume(w *world) {
 	w.pool.MoveClock(40 * pooltest.Day)
 	w.pool.AwaitClock()
+	const remove = `POST /rooms/%s/messages/remove?reason=asked {"id":%d,"remove":true}`
+	if m := w.someMessage(); m != nil && w.admin().Do(remove, m.room.id, m.id).Status == http.StatusOK {
+		w.tracef("message %d of %s is removed during the pause", m.id, m.room)
+		for _, text := range m.versions {
+			text.owed, text.hidden = true, true
+		}
+	}
 	w.run("pool", "resume", "--force")
 }
 

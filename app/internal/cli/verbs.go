@@ -443,6 +443,9 @@ func (r *verbRun) show(raw json.RawMessage) {
 	if r.changes.WhatIf {
 		text = r.v.Foreseen
 	}
+	if removal := (adminapi.Removed{}); json.Unmarshal(raw, &removal) == nil && removal.Deferred {
+		text = "the removal is recorded (event {offset})\n{note}"
+	}
 	if show.Fill("{messages}", raw) == "0" {
 		text = strings.TrimSuffix(text, verbs.CopiesStay)
 	}

@@ -48,6 +48,9 @@ func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, er
 			return chat.Outcome{}, err
 		}
 	}
+	if _, approves := r.Command.(*chat.Approve); approves || chat.ErasesOnRequest(r.Command) {
+		r.Paused = p.n.defersErasures(ctx)
+	}
 	out, err := p.n.Do(ctx, r)
 	if _, ok := r.Command.(*chat.FinishUpgrade); ok && err == nil {
 		p.n.awaitForwards(ctx)
@@ -123,9 +126,8 @@ func (n *Node) adminOptions() core.Options {
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Silent: n.members.Silent, Attempts: &n.attempts, Threads: n.views, SingleSignOn: n.provider,
 		Spans:          n.views.Mentions.Rows.Spans,
-		RemoteDownload: n.nodes.Download, MayBeRolledBack: n.mayBeRolledBack,
-		UnrecordedLoss: n.unrecordedLoss,
-		CheckDrain:     n.checkDrain,
+		RemoteDownload: n.nodes.Download, GiveUpNode: n.giveUpNode,
+		CheckDrain: n.checkDrain,
 
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		Base:    n.views.Snapshots.Before,

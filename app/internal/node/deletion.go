@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"parley/app/internal/lostchanges"
 	"parley/app/internal/node/deletion"
 	"parley/compliance/jsonl"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/symptom"
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"
@@ -85,6 +87,20 @@ func (n *Node) lostByRestore(ctx context.Context, s *chat.State, restore event.O
 		return nil, fmt.Errorf("look for the changes that the restore has lost: %w", err)
 	}
 	return lost.Missing(s), nil
+}
+
+// defersErasures reports whether an administrator's removal has to wait. A node that has just started gets a moment to
+// find that out.
+func (n *Node) defersErasures(ctx context.Context) bool {
+	const patience = 3 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		err := n.deletion.Check()
+		if !errors.As(err, new(ops.Unchecked)) || wait.Moment(ctx) != nil {
+			return err != nil
+		}
+	}
 }
 
 // deletionView gives the admin API access to the guard.

@@ -107,7 +107,7 @@ func (n *Node) poolJobs() []jobs.Job {
 			Every: 5 * time.Second, Run: n.directories.Share},
 		n.board.Job(),
 		{Name: adminapi.JobDirectorySync, Does: "syncs a directory when that is due",
-			Every: time.Second, HangsAfter: jobs.Never, LeaderOnly: true, Check: "directory",
+			Every: time.Second, HangsAfter: jobs.Never, LeaderOnly: true, Outside: true, Check: "directory",
 			Assigned: n.board.Performs(adminapi.JobDirectorySync),
 			Subjects: n.directories.Scheduled, RunFor: n.directories.SyncWhenDue, ProblemOf: n.directories.LastError},
 	}
@@ -123,7 +123,7 @@ func (n *Node) complianceJobs() []jobs.Job {
 		{Name: "leftovers", Does: "erases texts of removed rooms, replaced messages and cleared profiles",
 			Every: every, StartsLate: true, Retry: min(every, time.Minute), HangsAfter: jobs.Never,
 			LeaderOnly: true, Deletes: true, Confidential: true, Run: n.erasureExecutor().EraseLeftovers},
-		{Name: "person-erasure", Does: "erases the texts that the erasure of a person had to leave",
+		{Name: "person-erasure", Does: "erases what the erasure of a person, or a removal in a pause, has left",
 			Every: every, Retry: min(every, time.Minute), HangsAfter: jobs.Never,
 			LeaderOnly: true, Deletes: true, Confidential: true, Run: n.erasureExecutor().Continue},
 		{Name: "hold-conversations", Does: "adds earlier direct conversations and group members to legal holds",

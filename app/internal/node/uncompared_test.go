@@ -30,8 +30,11 @@ func TestDeletionWaitsForAShareThatWasAwayAtTheStart(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "mark in "+x.share) || x.nodes[0].erasableUpTo() != 0 {
 			t.Errorf("texts are erased up to event %d, and the guard says: %v", x.nodes[0].erasableUpTo(), err)
 		}
-		if !x.nodes[0].mayBeRolledBack() {
-			t.Error("the senders of proofs get no warning")
+		if losses, err := x.nodes[0].suspectedLosses(t.Context()); len(losses) != 1 {
+			t.Errorf("proofs state the losses %v: %v", losses, err)
+		}
+		if !x.nodes[0].defersErasures(t.Context()) {
+			t.Error("a removal would erase")
 		}
 		x.post(posts)
 		x.must(os.Rename(x.share+".away", x.share))

@@ -41,6 +41,7 @@ type ApprovalEnded struct {
 	Offset   event.Offset `json:"offset"`
 	Note     string       `json:"note,omitempty" doc:"of a removal, for people: where copies stay"`
 	Erasure  *UserErased  `json:"erasure,omitempty" doc:"of the erasure of a person: what goes, and what stays"`
+	Deferred bool         `json:"deferred,omitempty" doc:"deletion is paused, so nothing is erased yet"`
 }
 
 // WhatIf is the answer to a request with what_if.
@@ -134,4 +135,6 @@ type Removed struct {
 	Removed string       `json:"removed" doc:"name of the removed object"`
 	Offset  event.Offset `json:"offset"`
 	Note    string       `json:"note,omitempty" doc:"of a room, for people: where copies of its texts stay"`
+
+	Deferred bool `json:"deferred,omitempty" doc:"deletion is paused, so nothing is erased yet"`
 }

@@ -32,6 +32,7 @@ type MessagesRemoved struct {
 	Messages int          `json:"messages" doc:"number of messages removed by this request; each version of a message counts"`
 	Offset   event.Offset `json:"offset" doc:"offset of the last event; 0: there was nothing to remove"`
 	Note     string       `json:"note,omitempty" doc:"for people: where copies stay"`
+	Deferred bool         `json:"deferred,omitempty" doc:"deletion is paused, so nothing is erased yet"`
 }
 
 // ReceiptConfirmsGuess is in the note on a removal if a receipt without a salt can cover one of its messages.
@@ -48,6 +49,8 @@ type EraseSearches struct {
 type SearchesErased struct {
 	Searches int          `json:"searches" doc:"number of searches that lose their words"`
 	Offset   event.Offset `json:"offset" doc:"offset of the event that records the erasure"`
+	Deferred bool         `json:"deferred,omitempty" doc:"deletion is paused, so nothing is erased yet"`
+	Note     string       `json:"note,omitempty" doc:"for people: when a deferred erasure follows"`
 }
 
 // ClearRoom is the body of POST /rooms/{room}/clear: Clear-CsPersistentChatRoom.

@@ -234,6 +234,7 @@ func everyKind() []event.Event {
 		&event.FeedChecked{Feed: "j", Damage: event.FeedDamage{First: 1, Last: 46, Files: 1, Findings: "j is gone"}},
 		&event.ContentScreened{ForRoom: room, Policies: 2},
 		&event.ViolationReleased{Verdict: 46},
+		&event.RemovalDeferred{Until: 1_600_000_000_000_000_000, WithRoom: true},
 	}
 }
 

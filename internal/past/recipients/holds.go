@@ -29,7 +29,7 @@ func HoldsWithRooms(s *chat.State, wanted func(holds.Resolution) bool) []string 
 // makingDue are the kinds of events by which texts can become due for deletion before the next midnight.
 var makingDue = []event.Kind{
 	event.KindMessageImported, event.KindCategoryChanged, event.KindHoldSet, event.KindHoldReleased,
-	event.KindErasureOrdered, event.KindProfileCleared,
+	event.KindErasureOrdered, event.KindRemovalDeferred, event.KindProfileCleared,
 }
 
 // HoldsToResolve returns the holds with rooms that may keep something only because they are not resolved up to now,

@@ -92,7 +92,8 @@ function request(r) {
     const note = `${sentence(r.what)}. This happens at once.`;
     const title = `Approve the request of ${called(r.applicant)}?`;
     const approval = { method: "POST", path: path + "/approve", body: {}, title, verb: "Approve", note, describe };
-    finish(await change(approval), "Approved and done.");
+    const answer = await change(approval);
+    finish(answer, answer?.deferred ? "Approved. " + answer.note : "Approved and done.");
   };
   const drop = async () => {
     const [verb, said] = own ? ["Withdraw", "Withdrawn."] : ["Decline", "Declined."];

@@ -84,8 +84,9 @@ async function remove(room, body, query, confirmed) {
 export async function removeOne(room, id, preview) {
   const asks = await approvalsOn();
   const run = async (/** @type {Values} */ v) => {
-    await remove(room.id, { id, ...replacement(v) }, { reason: v.reason });
-    done(v.hide ? "The message is hidden from users." : "The message is removed.");
+    const out = await remove(room.id, { id, ...replacement(v) }, { reason: v.reason });
+    const said = v.hide ? "The message is hidden from users." : "The message is removed.";
+    done(out.deferred ? out.note : said);
     return true;
   };
   return formDialog(
@@ -182,7 +183,8 @@ async function removeMany(v) {
     confirmed = preview;
   }
   const out = await remove(v.room, body, { reason: v.reason }, confirmed);
-  done(`${gone} ${count(out.messages, "message")} ${v.hide ? "in" : "from"} ${out.room}.`);
+  const said = `${gone} ${count(out.messages, "message")} ${v.hide ? "in" : "from"} ${out.room}.`;
+  done(out.deferred ? out.note : said);
   reload();
   return true;
 }

@@ -225,19 +225,18 @@ export function resource(page, r) {
   /** @param {any} o */
   async function remove(o) {
     const title = `Remove the ${r.noun} ${r.name(o)}?`;
-    if (
-      await change({
-        method: "DELETE",
-        path: pathOf(r.id(o)),
-        query: r.force,
-        title,
-        verb: "Remove",
-        note: r.removal(o),
-        reason: r.erases === "removal",
-      })
-    ) {
+    const answer = await change({
+      method: "DELETE",
+      path: pathOf(r.id(o)),
+      query: r.force,
+      title,
+      verb: "Remove",
+      note: r.removal(o),
+      reason: r.erases === "removal",
+    });
+    if (answer) {
       go([page.path]);
-      done(`${r.name(o)} is removed.`);
+      done(answer.deferred ? answer.note : `${r.name(o)} is removed.`);
     }
   }
 

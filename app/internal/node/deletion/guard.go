@@ -84,8 +84,8 @@ func pausesProblem(s *chat.State) error {
 	return symptom.Tag(err, symptom.About{Follows: "clock"})
 }
 
-// PausedSince reports whether Check fails, and since when. Later removals are those of administrators, so what belongs
-// to them may still be deleted.
+// PausedSince reports whether Check fails, and since when. Later removals were made through a node without an
+// objection, or by release 0.7, so what belongs to them may still be deleted.
 func (g *Guard) PausedSince() (since Start, paused bool) {
 	if !g.Current() {
 		return Start{math.MaxInt64, math.MaxInt64}, true

@@ -42,4 +42,5 @@ func (m *trace) Code(c *wire.Coder) {
 	c.Bool(6, &m.hidden)
 	c.Bool(7, &m.matched)
 	c.Bool(8, &m.noMatch)
+	c.Bool(9, &m.deferred)
 }

@@ -3,6 +3,7 @@ package traces
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
@@ -12,10 +13,11 @@ import (
 	"parley/projections/chat"
 )
 
-// noteDeferred notes the questions and notes that a removal had to leave, unless they were erased meanwhile.
-func noteDeferred(rows projections.ReadWriter, deferred []event.Offset) error {
+// noteDeferred notes the questions, notes and matched texts that a removal in a room had to leave, unless they were
+// erased meanwhile.
+func noteDeferred(rows projections.ReadWriter, room event.RoomID, deferred []event.Offset) error {
 	for _, offset := range deferred {
-		if err := deferNote(rows, offset); err != nil {
+		if err := errors.Join(deferNote(rows, offset), deferMatchedText(rows, room, offset)); err != nil {
 			return err
 		}
 		var row []byte

@@ -62,6 +62,9 @@ func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *
 		list, err := f.History(ctx, room, id, id)
 		return len(list) == 1 && !list[0].ByAdmin, err
 	}
+	if t.deferred {
+		return false, nil
+	}
 	if t.matched {
 		expired, err := f.expired(ctx, s, room, t)
 		return !expired, err

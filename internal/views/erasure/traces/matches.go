@@ -39,6 +39,23 @@ func noteNoMatch(w projections.Writer, e *event.Envelope, v *event.ContentScreen
 	return w.Set(key(rowText, v.ForRoom, e.Offset), wire.Marshal(&t))
 }
 
+// deferMatchedText makes a leftover of a text that content policies have recorded. It ignores any other event.
+func deferMatchedText(rows projections.ReadWriter, room event.RoomID, offset event.Offset) error {
+	var matched *trace
+	from, end := span(rowText, room, offset, offset)
+	err := each(rows, from, end, func(_ []byte, t *trace) error {
+		if t.matched {
+			matched = t
+		}
+		return nil
+	})
+	if err != nil || matched == nil {
+		return err
+	}
+	matched.deferred = true
+	return rows.Set(from, wire.Marshal(matched))
+}
+
 // planNoMatch erases an event.ContentScreened of a person when a match in its place would go. No count includes it.
 func (p *planner) planNoMatch(e *event.Envelope) error {
 	v := e.Event.(*event.ContentScreened)

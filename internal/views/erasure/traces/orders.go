@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,9 +79,14 @@ func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error
 	return plan, err
 }
 
-// Continue executes the orders of which something may have become erasable. It goes on after one that fails.
+// Continue executes the orders and the deferred removals of which something may have become erasable. It goes on after
+// one that fails.
 func (x *Executor) Continue(ctx context.Context) error {
 	orders, err := x.Finder.Orders(ctx, x.State())
+	if err != nil {
+		return err
+	}
+	removals, err := x.Finder.DeferredRemovals(ctx, x.State(), 0)
 	if err != nil {
 		return err
 	}
@@ -88,26 +94,38 @@ func (x *Executor) Continue(ctx context.Context) error {
 		x.executed = map[event.Offset]pending{}
 	}
 	var failures []error
-	for _, order := range orders.Distinct() {
-		switch err := x.executeIfDue(ctx, order); {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case err != nil:
-			failures = append(failures, fmt.Errorf("the erasure that event %d has ordered: %w", order.Offset, err))
+	run := func(ordered event.Offset, execute func() (pending, error)) {
+		if err := x.executeIfDue(ctx, ordered, execute); err != nil {
+			failures = append(failures, fmt.Errorf("the erasure that event %d has ordered: %w", ordered, err))
 		}
 	}
-	return errors.Join(failures...)
+	for _, removal := range removals {
+		run(removal.Offset, func() (pending, error) { return x.finishRemoval(ctx, removal) })
+	}
+	for _, order := range orders.Distinct() {
+		run(order.Offset, func() (pending, error) {
+			plan, err := x.Execute(ctx, order)
+			if err != nil {
+				return pending{}, err
+			}
+			return plan.pending, nil
+		})
+	}
+	return cmp.Or(ctx.Err(), errors.Join(failures...))
 }
 
-func (x *Executor) executeIfDue(ctx context.Context, order Order) error {
-	if left, known := x.executed[order.Offset]; known {
+func (x *Executor) executeIfDue(ctx context.Context, ordered event.Offset, execute func() (pending, error)) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	if left, known := x.executed[ordered]; known {
 		if due, err := left.isDue(ctx, x.Finder, x.State()); !due || err != nil {
 			return err
 		}
 	}
-	plan, err := x.Execute(ctx, order)
+	left, err := execute()
 	if err == nil {
-		x.executed[order.Offset] = plan.pending
+		x.executed[ordered] = left
 	}
 	return err
 }

@@ -43,18 +43,26 @@ func (x *Executor) hideMessages(ctx context.Context, order Order) (hidAny bool, 
 		return x.Submit(ctx, c)
 	}
 	for _, room := range slices.Sorted(maps.Keys(p.rooms)) {
-		for range hidingAttempts {
+		err = repeatHiding(func() error {
 			p.s = x.State()
-			err = p.hideInRoom(ctx, room, submit)
-			if refusal, ok := errors.AsType[*chat.Refusal](err); !ok || refusal.Code != chat.CodeConflict {
-				break
-			}
-		}
+			return p.hideInRoom(ctx, room, submit)
+		})
 		if err != nil {
 			return hidAny, err
 		}
 	}
 	return hidAny, nil
+}
+
+// repeatHiding calls hide again as long as it fails because of a concurrent removal.
+func repeatHiding(hide func() error) (err error) {
+	for range hidingAttempts {
+		err = hide()
+		if refusal, ok := errors.AsType[*chat.Refusal](err); !ok || refusal.Code != chat.CodeConflict {
+			break
+		}
+	}
+	return err
 }
 
 func (p *planner) hideInRoom(ctx context.Context, id event.RoomID, submit func(*chat.HideMessages) error) error {

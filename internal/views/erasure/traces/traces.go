@@ -43,6 +43,7 @@ const (
 	rowCategory = 'c' // room, NUL, a category that it is or was in
 	rowNote     = 'n' // NUL, offset: note
 	rowOrder    = 'o' // NUL, offset: trace of an event.ErasureOrdered
+	rowRemoval  = 'm' // NUL, offset: trace of an event.RemovalDeferred
 	rowWords    = 'w' // NUL, offset: trace of an event.PreferencesSet with erasable words, or an event.SidebarSet
 	rowErasure  = 'e' // NUL: offset of the newest event.TextsErased of a room
 
@@ -76,6 +77,7 @@ type trace struct {
 	hidden      bool            `wire:"6"`
 	matched     bool            `wire:"7"` // the event is an event.ContentMatched with a text, or stands in for one
 	noMatch     bool            `wire:"8"` // it stands in: it is an event.ContentScreened
+	deferred    bool            `wire:"9"` // a removal during a pause has selected the matched text
 }
 
 // scanner is a projections.Reader or a projections.ReadWriter.
@@ -172,6 +174,8 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		return storeNote(w, &e, v.Note, note{byReporter: v.ByReporter})
 	case *event.ErasureOrdered:
 		return w.Set(key(rowOrder, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
+	case *event.RemovalDeferred:
+		return w.Set(key(rowRemoval, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
 	case *event.PreferencesSet, *event.SidebarSet:
 		if event.HasBody(e.Event, e.Salted) {
 			return w.Set(key(rowWords, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
@@ -204,7 +208,7 @@ func noteErasure(w projections.Writer, e *event.Envelope, v *event.TextsErased) 
 	if !ok {
 		return errors.New("internal error: an erasure needs a projections.ReadWriter")
 	}
-	if err := noteDeferred(rows, v.Deferred); err != nil || len(v.Events) == 0 {
+	if err := noteDeferred(rows, e.Room, v.Deferred); err != nil || len(v.Events) == 0 {
 		return err
 	}
 	erased, wasInState := v.Events, e.Room != ""

@@ -78,6 +78,8 @@ type Origin struct {
 	// Unforced says that an administrator has not confirmed a loss: see RuleLoss. It is not the other way round,
 	// because the administrators at a node of 0.7 cannot confirm, and would be locked out.
 	Unforced bool
+	// Paused says that the node of an administrator objects to automatic deletion, which the log need not show.
+	Paused bool
 }
 
 func CodeOrigin(o *Origin, c *wire.Coder) {
@@ -97,6 +99,7 @@ func CodeOrigin(o *Origin, c *wire.Coder) {
 	c.Bool(20, &o.Stale)
 	wire.Uint(c, 25, &o.Screening)
 	c.Bool(30, &o.Unforced)
+	c.Bool(35, &o.Paused)
 }
 
 // SeesHolds reports whether the caller may learn the names of legal holds and feeds.

@@ -244,7 +244,7 @@ func (d Decider) RemoveFiles(c *RemoveFiles) (rules.Decision, error) {
 	if len(c.Files) == 0 || len(c.Files) > MaxFilesRemoved {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot remove %d files in one command; use 1 to %d", len(c.Files), MaxFilesRemoved)
 	}
-	// Files that a message had go with it, also when an administrator erases it during a pause.
+	// Files that a message had go with it, which a pause keeps.
 	if len(c.Unposted) != len(c.Files) || slices.Max(c.Unposted) != 0 {
 		if err := d.CheckNotPaused("remove files that were never posted"); err != nil {
 			return rules.Decision{}, err

@@ -68,8 +68,8 @@ type EraseTexts struct {
 	Deferred []event.Offset `wire:"4"` // as in the event; they count towards MaxRemoved
 }
 
-// checkAutomatic refuses a node's own removal during a pause. An administrator's removal is not automatic, even where
-// it uses the rights of the pool.
+// checkAutomatic refuses a node's own removal during a pause. An administrator's removal is deferred instead, even
+// where it uses the rights of the pool.
 func (d Decider) checkAutomatic(what string) error {
 	if d.IsPool() && strings.HasPrefix(string(d.By), string(event.NodePrincipal(""))) {
 		return d.CheckNotPaused(what)
