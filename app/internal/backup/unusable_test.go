@@ -102,7 +102,7 @@ func TestPreparationOfAnotherTimeline(t *testing.T) {
 	_, err := s.tryRestore(s.dir, Moment{}, 1)
 	wantRefusal(t, err, "another pool or timeline")
 	if r := s.prepare(Moment{}); r.State.Timeline() == 0 || r.NewEvents != r.Event || len(s.notes) != 1 {
-		t.Errorf("the preparation has not begun again: %d of %d events are new, notes %q", r.NewEvents, r.Event, s.notes)
+		t.Errorf("it has not begun again: %d of %d events are new, notes %q", r.NewEvents, r.Event, s.notes)
 	}
 	s.backup = earlier
 	s.bothRefuse(Moment{}, "another pool or timeline")
