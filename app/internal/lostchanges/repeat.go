@@ -26,7 +26,7 @@ var guardedKinds = func() map[event.Kind]reflect.Type {
 		&event.FactorRemoved{}, &event.FactorsReset{}, &event.FactorRuleSet{}, &event.PolicySet{},
 		&event.PolicyGranted{}, &event.ContentPolicySet{}, &event.SupervisionSet{}, &event.SigningKeyRotated{},
 		&event.ApprovalsSet{}, &event.MessagesRemoved{}, &event.MessagesHidden{}, &event.MessagesPurged{},
-		&event.RoomRemoved{}, &event.ErasureOrdered{},
+		&event.RoomRemoved{}, &event.ErasureOrdered{}, &event.RemovalDeferred{},
 	} {
 		types[e.Kind()] = reflect.TypeOf(e).Elem()
 	}
@@ -124,7 +124,7 @@ func (p *planner) add() {
 	case *event.SignedOut:
 		p.revokeBotTokens(v)
 	case *event.MessagesRemoved, *event.MessagesHidden, *event.MessagesPurged, *event.RoomRemoved,
-		*event.ErasureOrdered:
+		*event.ErasureOrdered, *event.RemovalDeferred:
 		p.erase()
 	default:
 		p.addManual()
@@ -149,9 +149,10 @@ func (p *planner) settle(e *event.Envelope) {
 			p.forget(subject("remove", e.Room, m.MessageID))
 			p.forget(subject("hide", e.Room, m.MessageID))
 		}
-	case *event.MessagesHidden: // during the pause, a removal only hides
+	case *event.RemovalDeferred:
+		p.settle(&event.Envelope{Meta: e.Meta, Event: &event.MessagesRemoved{Messages: v.Messages}})
+	case *event.MessagesHidden:
 		for _, m := range v.Messages {
-			p.forget(subject("remove", e.Room, m.MessageID))
 			p.forget(subject("hide", e.Room, m.MessageID))
 		}
 	}

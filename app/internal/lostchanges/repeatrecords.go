@@ -167,6 +167,15 @@ func (p *planner) erase() {
 		if v.Until != 0 {
 			wholeRoom(fmt.Sprintf("clear the room %q up to %s", room.Info.Name, inSeconds(v.Until)))
 		}
+	case *event.RemovalDeferred:
+		for _, m := range v.Messages {
+			message("remove", m, fields{"remove": true})
+		}
+		if v.WithRoom {
+			wholeRoom(fmt.Sprintf("remove the room %q", room.Info.Name))
+		} else if v.Until != 0 {
+			wholeRoom(fmt.Sprintf("clear the room %q up to %s", room.Info.Name, inSeconds(v.Until)))
+		}
 	case *event.MessagesPurged: // those of a retention are no lost changes
 		wholeRoom(fmt.Sprintf("clear the room %q up to %s", room.Info.Name, inSeconds(v.Until)))
 	case *event.RoomRemoved:
