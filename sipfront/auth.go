@@ -23,11 +23,15 @@ const maxFailures = 5
 func (c *client) asked(m *flow.Message, st *chat.State, user event.Principal) *signin.Request {
 	u, _ := st.User(user)
 	now := time.Now()
+	if st.CheckCredential(user, chat.CredentialOwnPassword, event.DoorSIP, event.Time(now.UnixNano())) != nil {
+		u.Secret = event.Secret{} // so the answer is that to an unknown user
+	}
 	return &signin.Request{
 		Message: m, User: user, Secret: &u.Secret, Origin: u.Info.Origin, Now: now, Tag: newTag,
 		Domain: st.Domain(), Realm: quoteText(c.front.realm(st)), HasDirectory: hasDirectory(st),
 		DevicePasswords: devicePasswordsOf(st, user, now), OnlyDevicePasswords: st.NeedsDevicePassword(user),
 		PoolNeedsDevicePasswords: st.NeedsDevicePassword(""),
+		HasSingleSignOn:          st.HasBindings() && st.Uses(event.Format08),
 	}
 }
 

@@ -28,6 +28,7 @@ func devicePasswordsOf(st *chat.State, user event.Principal, now time.Time) (all
 // noteCredential keeps with a client's sign-in what the client has last proven itself with.
 func (c *client) noteCredential() {
 	if c.in != nil && c.signin.Scheme() != "" { // otherwise a front end vouches for it, or it needs no proof
+		c.in.byTicket.Store(c.signin.Scheme() == signin.Kerberos)
 		c.in.devicePassword.Store(new(c.signin.DevicePassword()))
 	}
 }
@@ -37,19 +38,23 @@ func (in *signIn) lostCredential(st *chat.State, now time.Time) bool {
 	at := event.Time(now.UnixNano())
 	switch password := in.devicePassword.Load(); {
 	case password == nil:
-		return st.CheckSuspension(in.user, at) != nil
+		return st.CheckCredential(in.user, chat.CredentialToken, event.DoorSIP, at) != nil
 	case *password == "":
-		return st.NeedsDevicePassword(in.user)
+		kind := chat.CredentialOwnPassword
+		if in.byTicket.Load() {
+			kind = chat.CredentialOfDirectory
+		}
+		return st.NeedsDevicePassword(in.user) || st.CheckCredential(in.user, kind, event.DoorSIP, at) != nil
 	default:
 		stored, _ := st.SignIn(in.user, *password)
 		return !st.DevicePasswordWorks(in.user, *password, at) || st.DevicePasswordSuspended(&stored, at)
 	}
 }
 
-// suspendableCredential returns the credential of a sign-in, unless that is the account's own or has been revoked.
+// suspendableCredential returns the credential of a sign-in, unless that is the account's password or is revoked.
 func (in *signIn) suspendableCredential(st *chat.State) (credential chat.SignedIn, ok bool) {
 	switch password := in.devicePassword.Load(); {
-	case password == nil:
+	case password == nil || in.byTicket.Load():
 		credential.User, credential.Door = in.user, event.DoorSIP
 		return credential, true
 	case *password == "":

@@ -79,6 +79,22 @@ func TestDevicePasswords(t *testing.T) {
 	}
 }
 
+func TestSingleSignOnClosesThePasswordOverSIP(t *testing.T) {
+	for _, ntlm := range []bool{false, true} {
+		s := signed(t)
+		byAccount := s.client("alice", withPassword("parley", ntlm))
+		s.issueDevicePassword("alice", event.DoorProvider, "first")
+		byAccount.ExpectClosed()
+		for _, name := range []string{"alice", "nobody"} {
+			answer := s.dial(name, withPassword("parley", ntlm)).Register()
+			if answer == nil || !strings.Contains(answer.Header("ms-diagnostics"), "If you use single sign-on") {
+				t.Errorf("%s gets %v", name, answer)
+			}
+		}
+		s.client("alice", withPassword("first", ntlm)).Join(lobby)
+	}
+}
+
 func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
 	s := signed(t)
 	browser, _ := s.issueDevicePassword("alice", event.DoorPage, "first")

@@ -31,6 +31,7 @@ type signIn struct {
 
 	// devicePassword is that of the last proof. Empty: another credential. nil: the device has needed none.
 	devicePassword atomic.Pointer[event.SignInID]
+	byTicket       atomic.Bool // the last proof was a Kerberos ticket
 
 	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
 

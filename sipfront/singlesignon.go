@@ -38,7 +38,7 @@ func (c *client) admitByProvider(m *flow.Message, st *chat.State, user event.Pri
 		}
 	}
 	remote, _ := c.remote(m)
-	if f.backend.State().ProviderAllows(&credential, event.Time(time.Now().UnixNano())) {
+	if f.backend.State().CheckSignIn(&credential, event.Time(time.Now().UnixNano())) == nil {
 		f.suspensions.forget(user, remote)
 		return true
 	}

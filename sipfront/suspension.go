@@ -84,7 +84,7 @@ func (f *Front) explainSuspension(in *signIn, st *chat.State, now time.Time) {
 		return
 	}
 	why := "your single sign-on has ended. To use it again, sign in to "
-	if credential, _ := in.suspendableCredential(st); st.ProviderAllows(&credential, event.Time(now.UnixNano())) {
+	if credential, _ := in.suspendableCredential(st); st.CheckSignIn(&credential, event.Time(now.UnixNano())) == nil {
 		why = "you need a second factor. Sign in with one, and make a new device password in "
 	}
 	for _, d := range in.dialogs() { // no post may follow the line, and a BYE must not come before it

@@ -931,6 +931,21 @@ type Category = state.Category
 // How long after a sign-in these rules are met.
 const ConsoleSession = state.ConsoleSession
 
+// for the admin API
+const CredentialAdminToken = state.CredentialAdminToken
+
+// CredentialKind is a way to prove an account's identity without the single sign-on provider.
+type CredentialKind = state.CredentialKind
+
+// a directory's password, or a Kerberos ticket
+const CredentialOfDirectory = state.CredentialOfDirectory
+
+// the one that the pool stores, or a link to set it
+const CredentialOwnPassword = state.CredentialOwnPassword
+
+// of a bot or a webhook, a device password, or the word of a front end
+const CredentialToken = state.CredentialToken
+
 // Crossing lets one person into one room through some walls, for a time (rule W5). It has no effect until it is approved.
 type Crossing = state.Crossing
 
@@ -1121,6 +1136,11 @@ type Session = state.Session
 // less, until each has its own half gigabyte.
 const ShareAfter = state.ShareAfter
 
+// SignInCredential returns the kind of credential with which a browser signs in, or a bot asks for a token.
+func SignInCredential(scheme string) CredentialKind {
+	return state.SignInCredential(scheme)
+}
+
 // SignInIDOf returns the id of a sign-in for a random number.
 func SignInIDOf(random uint64) event.SignInID {
 	return state.SignInIDOf(random)
@@ -1240,12 +1260,6 @@ func (s *State) Barring(room event.RoomID, user event.Principal) []Wall {
 	return s.state.Barring(room, user)
 }
 
-// BelongsToProgram reports whether an account is that of a bot or an incoming webhook, whose tokens the sign-in policy
-// leaves alone. An ordinary account counts too, if it has a token and nothing has shown that a person uses it.
-func (s *State) BelongsToProgram(user event.Principal) bool {
-	return s.state.BelongsToProgram(user)
-}
-
 // Binding returns the binding of an account.
 func (s *State) Binding(user event.Principal) (Binding, bool) {
 	return s.state.Binding(user)
@@ -1271,12 +1285,6 @@ func (s *State) Chain() event.Chain {
 	return s.state.Chain()
 }
 
-// CheckBotToken refuses a bot's token while a policy forbids its account to chat, and as CheckTokenIssuer does. Other
-// sign-ins pass.
-func (s *State) CheckBotToken(in *SignedIn) error {
-	return s.state.CheckBotToken(in)
-}
-
 // CheckFirstFactor refuses a sign-in that may not enrol its user's first factor. Whoever meets the pool's requirement
 // through single sign-on never enrols, so their password would otherwise be enough for their role for ever.
 func (s *State) CheckFirstFactor(in *SignedIn) error {
@@ -1286,6 +1294,12 @@ func (s *State) CheckFirstFactor(in *SignedIn) error {
 // CanStore reports whether the pool's format has the kind, fields and values of an event.
 func (s *State) CanStore(e event.Event) bool {
 	return s.state.CanStore(e)
+}
+
+// CheckCredential refuses a credential that the account's authority does not allow now for a type of client. Every
+// interface asks it when a credential is shown, and again while the sign-in or connection lasts.
+func (s *State) CheckCredential(user event.Principal, kind CredentialKind, door event.Door, now event.Time) error {
+	return s.state.CheckCredential(user, kind, door, now)
 }
 
 // CheckFormat refuses an event that is newer than the pool's format, because a node of the previous release would stop
@@ -1318,21 +1332,27 @@ func (s *State) CheckInvited(person event.Principal, now event.Time) error {
 	return s.state.CheckInvited(person, now)
 }
 
-// CheckSuspension refuses the tokens and SIP devices of a user who depends on the provider, and has no valid sign-in
-// there.
-func (s *State) CheckSuspension(user event.Principal, now event.Time) error {
-	return s.state.CheckSuspension(user, now)
+// CheckOwnPassword refuses a password in the pool for an account whose authority is the provider or a directory.
+func (s *State) CheckOwnPassword(user event.Principal) error {
+	return s.state.CheckOwnPassword(user)
+}
+
+// CheckSignIn is CheckCredential for a stored cookie, token, link or device password, or for a SIP device.
+func (s *State) CheckSignIn(in *SignedIn, now event.Time) error {
+	return s.state.CheckSignIn(in, now)
 }
 
 // CheckTokenIssuer refuses a bot's token for all rooms while the administrator who got it is on a side of an
-// information barrier. Other sign-ins pass.
+// information barrier. Whoever has set a bot's password counts as the issuer of the tokens that were requested with it.
+// Other sign-ins pass.
 func (s *State) CheckTokenIssuer(in *SignedIn) error {
 	return s.state.CheckTokenIssuer(in)
 }
 
 // CheckWithoutProvider refuses an account's password, a directory's password, a Kerberos ticket or a password link, if
 // oidc.only does not allow it for a type of client. Only declared bots keep their passwords, and not in a browser.
-// Guests, whom the provider does not know, keep theirs in a browser.
+// Guests, whom the provider does not know, keep theirs in a browser. It is the part of CheckCredential that a front
+// can ask before it knows the account.
 func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) error {
 	return s.state.CheckWithoutProvider(user, door)
 }
@@ -1422,6 +1442,11 @@ func (s *State) Custodians(h *holds.Hold) []event.Principal {
 // DeletionPauses returns the causes for which automatic deletion is paused, oldest first, to be read only.
 func (s *State) DeletionPauses() []DeletionPause {
 	return s.state.DeletionPauses()
+}
+
+// DependsOnProvider reports whether all credentials of a user work only with a valid single sign-on.
+func (s *State) DependsOnProvider(user event.Principal) bool {
+	return s.state.DependsOnProvider(user)
 }
 
 // DevicePasswordsRequired reports whether SIP devices can sign in only with device passwords.
@@ -1779,8 +1804,7 @@ func (s *State) KeepsOfUploads(room event.RoomID) []event.Keep {
 	return s.state.KeepsOfUploads(room)
 }
 
-// IsDeclaredBot reports whether an administrator has said that an account belongs to a program. Having a token is not
-// enough to exempt a password, because people have tokens too.
+// IsDeclaredBot reports whether an administrator has said that an account belongs to a program.
 func (s *State) IsDeclaredBot(user event.Principal) bool {
 	return s.state.IsDeclaredBot(user)
 }
@@ -1998,12 +2022,6 @@ func (s *State) PoolURI() string {
 // Preferences returns what a user has chosen. The caller must not change the lists.
 func (s *State) Preferences(user event.Principal) event.Preferences {
 	return s.state.Preferences(user)
-}
-
-// ProviderAllows reports whether a cookie, token, link or device password works at a time, as far as that depends on
-// single sign-on.
-func (s *State) ProviderAllows(in *SignedIn, now event.Time) bool {
-	return s.state.ProviderAllows(in, now)
 }
 
 // PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired.

@@ -193,24 +193,16 @@ func TestBotCannotImitateAPerson(t *testing.T) {
 	}
 }
 
-func TestPersonOfAnEarlierFormatDoesNotPassForAProgram(t *testing.T) {
+// Before format 0.8, an account with a token passes for a program, unless a person has ever used it.
+func TestOnlyDeclaredBotsArePrograms(t *testing.T) {
 	o := newOffice(t)
-	o.goBackTo(event.Format05)
-	o.must(as("cat"), cookieSignIn(1))
-	o.raiseTo(event.PreviousFormat)
-	o.must(as("cat"), &SignOut{User: user("cat")})
-	o.must(as("cat"), &SignIn{ID: SignInIDOf(2), Door: event.DoorBot, SHA256: make([]byte, 32)})
-	if o.loaded().BelongsToProgram(user("cat")) {
-		t.Error("the upgrade did not note the sign-in from a browser")
-	}
-}
-
-func TestPersonNeverPassesForAProgram(t *testing.T) {
-	o := newOffice(t)
+	o.goBackTo(event.Format07)
 	wantProgram := func(name string, want bool) {
 		t.Helper()
-		o.must(as(name), &SignIn{ID: SignInIDOf(uint64(o.s.Offset())), Door: event.DoorBot, SHA256: make([]byte, 32)})
-		if got := o.loaded().BelongsToProgram(user(name)); got != want {
+		token := tokenSignIn(uint64(o.s.Offset()))
+		o.must(as(name), token)
+		stored, _ := o.s.SignIn(user(name), token.ID)
+		if got := o.loaded().MeetsFactorPolicy(&stored); got != want {
 			t.Errorf("%s counts as a program: %t", name, got)
 		}
 	}
@@ -218,9 +210,7 @@ func TestPersonNeverPassesForAProgram(t *testing.T) {
 	o.must(as("cat"), cookieSignIn(1))
 	o.must(as("cat"), &SignOut{User: user("cat")})
 	wantProgram("cat", false)
-	o.must(admin, &ChangeUser{User: user("cat"), To: user("kit"), Info: event.UserInfo{Enabled: true}})
-	wantProgram("kit", false)
-	o.must(admin, &ChangeAdmin{Admin: user("dan"), Roles: rolesNamed(t, roles.Auditor)})
-	o.must(admin, &ChangeAdmin{Admin: user("dan")})
+	wantProgram("dan", true)
+	o.raiseTo(event.Format08)
 	wantProgram("dan", false)
 }

@@ -41,8 +41,8 @@ func TestFactorForEverybodySuspendsCredentials(t *testing.T) {
 			in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
 			in.Factor.Type = event.FactorProvider
 		}
-		o.must(as(name), in)
 		o.must(as(name), newToken(token))
+		o.must(as(name), in)
 		o.must(as(name),
 			&chatcmd.IssueDevicePassword{SignIn: in.ID, ID: SignInIDOf(device), Name: "Phone", Sealed: []byte{1}})
 	}
@@ -66,7 +66,7 @@ func TestFactorForEverybodySuspendsCredentials(t *testing.T) {
 	wantWorking("bot", map[uint64]bool{token: true})
 
 	o.must(as("bot"), newToken(4))
-	for _, name := range []string{"ann", "cat", "dan"} {
+	for _, name := range []string{"ann", "cat"} {
 		o.refused(as(name), newToken(4), CodeForbidden, RuleFactorNeeded, user(name))
 	}
 	o.must(as("cat"), enrolApp("app", ""))

@@ -17,6 +17,7 @@ type guard struct {
 // guards apply in this order, and each gets the events that the earlier ones have added.
 var guards = []guard{
 	{apply: checkTermsOfGuest},
+	{apply: checking(accounts.Decider.SetsUsablePasswords)},
 	{apply: adding(guests.Decider.WithGuests), exempt: admitsGuest},
 	{apply: adding(accounts.Decider.WithGroupGrants)},
 	{apply: adding(accounts.Decider.WithEndings)},

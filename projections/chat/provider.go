@@ -20,6 +20,9 @@ func (s *State) Bindings() iter.Seq[Binding] {
 	}
 }
 
+// HasBindings reports whether any account is bound to a user of a provider.
+func (s *State) HasBindings() bool { return s.state.Bindings.Len() > 0 }
+
 // SignInsAt returns the sign-ins of one type of client, by user. Some may have expired.
 func (s *State) SignInsAt(door event.Door) iter.Seq[SignedIn] {
 	return s.state.SignInsAt(door)

@@ -20,7 +20,7 @@ func TestLapsedSignInWaitsForTheProvider(t *testing.T) {
 		if !exists || stored.Renewal.Confirmed == 0 {
 			t.Fatalf("the state has %+v", stored)
 		}
-		return p.s.ProviderAllows(&stored, p.s.At())
+		return p.s.CheckSignIn(&stored, p.s.At()) == nil
 	}
 	if works() {
 		t.Error("the sign-in works after its lease")

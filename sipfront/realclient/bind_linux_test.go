@@ -114,13 +114,11 @@ func (d *domain) signIns(t *testing.T) {
 	d.browser(t, p)
 
 	t.Log("the directory is down")
-	p.admin(t, "user", "set", "other", "--enable-persistent-chat", "--password", "only for SIP")
 	d.kill()
 	for range 8 {
 		has(t, page.signIn("ann", domainPassword), "503 ", "the directory does not answer")
 	}
 	has(t, page.signIn("local", "its own password"), "200 ")
-	has(t, page.signIn("other", "only for SIP"), "200 ")
 	d.start(t)
 	has(t, page.signIn("ann", domainPassword), "200 ")
 

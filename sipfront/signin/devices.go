@@ -95,7 +95,7 @@ func Suspended() Answer {
 	return Answer{
 		Status: 503, Reason: "Sign In to the Web Client First", Cause: "device_suspended", Code: 4017,
 		Headers: "Retry-After: 60\r\n",
-		Text: "This device password works while you are signed in to the web client with single sign-on. " +
+		Text: "This device works while you are signed in to the web client with single sign-on. " +
 			"If you must set up a second factor there, make a new device password afterwards",
 	}
 }

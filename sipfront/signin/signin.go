@@ -102,6 +102,7 @@ type Request struct {
 	// These are the same for all accounts, even unknown ones, so an answer to a stranger may depend on them.
 	PoolNeedsDevicePasswords bool // a policy demands device passwords of people
 	HasDirectory             bool // the pool syncs accounts from a directory
+	HasSingleSignOn          bool // it has bound accounts, which take no password of their own
 }
 
 // Answer is the answer to a request. The zero value means that the user is authenticated.
@@ -347,6 +348,9 @@ func wrongPassword(r *Request, cause string) Answer {
 		a.Text += ". The password of the directory does not work with this client. " +
 			"Sign in with Kerberos, or make a device password in the web client"
 	}
+	if r.HasSingleSignOn {
+		a.Text += ". If you use single sign-on, make a device password in the web client"
+	}
 	return a
 }
 
@@ -410,7 +414,7 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 	case errors.Is(err, ntlm.ErrPassword):
 		s.Guard.Wrong(r.User, f.source(r.User), r.Now)
 		a := wrongPassword(r, "bad_credentials")
-		if !r.HasDirectory { // otherwise the user must read the text, which clients show only for a refusal
+		if !r.HasDirectory && !r.HasSingleSignOn { // otherwise the user must read the text of a refusal
 			again := s.Challenge(f, r, false) // the client asks the user again
 			a.Status, a.Reason, a.Headers = again.Status, again.Reason, again.Headers
 		}

@@ -46,9 +46,7 @@ func (a *API) factorRule(listEverybody bool) adminapi.FactorRule {
 
 // listLosses adds an account to the lists that say what a second factor for everybody takes from it.
 func (a *API) listLosses(rule *adminapi.FactorRule, s *chat.State, user event.Principal) {
-	if s.BelongsToProgram(user) {
-		rule.UndeclaredBots = append(rule.UndeclaredBots, user)
-	} else if !s.HasFactor(user) {
+	if !s.HasFactor(user) {
 		rule.MustEnrol = append(rule.MustEnrol, user)
 	}
 	signIns := slices.Collect(s.SignIns(user))
@@ -149,10 +147,8 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 	warn("these people need `parley second-factor link` if their provider cannot confirm a sign-in: %s",
 		a.mayNeedLink(s, rule.MustEnrol))
 	warn("the SIP devices of these people need new device passwords: %s", rule.LoseSIP)
-	warn("the bot tokens, webhooks and self-issued admin tokens of these people stop until they enrol: %s",
-		rule.LoseTokens)
-	warn("these accounts count as bots, so their tokens keep working: %s. "+
-		"For new tokens and for SIP, declare each with `parley user set ADDRESS --bot`", rule.UndeclaredBots)
+	warn("the bot tokens, webhooks and self-issued admin tokens of these people stop until they enrol: %s. "+
+		"Declare a program's account with `parley user set ADDRESS --bot`", rule.LoseTokens)
 	if len(rule.LockedOut) > 0 {
 		warnings = append(warnings, fmt.Sprintf("some people cannot get back in by themselves (%d), such as %s",
 			len(rule.LockedOut), rule.LockedOut[0]))

@@ -56,7 +56,8 @@ func TestSignIns(t *testing.T) {
 	o := chat.Origin{By: zoe, Node: "n1", Incarnation: 1}
 	f.pool.Must(t, o, &chat.SignIn{ID: chat.SignInIDOf(2), Door: event.DoorSIP, Scheme: "digest", Address: "192.0.2.1", Client: "phone"})
 	f.pool.Must(t, o, &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorProvider, SHA256: make([]byte, 32), Expires: 1 << 62, Issuer: "https://login.test", Subject: "7"})
-	f.pool.Must(t, o, &chat.SignIn{ID: chat.SignInIDOf(3), Door: event.DoorPage, SHA256: make([]byte, 32), Expires: 1})
+	f.pool.Must(t, o, &chat.SignIn{ID: chat.SignInIDOf(3), Door: event.DoorPage, Scheme: "kerberos",
+		SHA256: make([]byte, 32), Expires: 1})
 	token, helper := f.issue("zoe@contoso.test", "operator"), f.issue("ann", "user-administrator")
 	doors := func() (out []event.Door) {
 		for _, x := range want[[]adminapi.SignIn](f, 200, "GET", "/users/zoe/sign-ins", "", as(helper)...) {

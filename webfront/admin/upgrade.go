@@ -100,6 +100,9 @@ func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []adminapi
 			return u, err
 		}
 	}
+	if !u.Finished && c.May(roles.UserRead) == nil {
+		u.LostWaysIn = adminapi.LostWaysIn(s, a.Now())
+	}
 	if l, ok := a.Log.(upgrade.Log); ok { // otherwise no way back is promised
 		var err error
 		if u.OldestRelease, err = upgrade.OldestRelease(s, l); err != nil {

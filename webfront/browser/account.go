@@ -35,6 +35,8 @@ func (c *call) changePassword() error {
 		return signin.ErrSignIn
 	case !own && kept != "":
 		return chat.Refuse(chat.CodeConflict, "your password is that of the directory %s: change it there", kept)
+	case !own && st.DependsOnProvider(user):
+		return chat.Refuse(chat.CodeConflict, "your account uses single sign-on, and has no password here")
 	case !own:
 		return chat.Refuse(chat.CodeConflict, "your account has no password here: ask an administrator for a link to choose one")
 	}

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/oidcmock"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -104,27 +103,16 @@ func TestGroupsFollowRenewals(t *testing.T) {
 	}
 }
 
-func TestMoverWhoUsesAPassword(t *testing.T) {
+func TestMoverWhoUsesOnlyAToken(t *testing.T) {
 	h := newGroupsHouse(t)
-	wantUnchecked := func(count int) {
-		t.Helper()
-		if got := adminapi.AccountsWithUncheckedGroups(h.State(), h.Now()); len(got) != count {
-			t.Errorf("the groups of %v are unchecked, want %d accounts", got, count)
-		}
-	}
+	script := h.bot(t, "alice", "secret alice", "Lobby")
 	h.signOn("7", "alice", "groups", "a")
 	h.pass(weekend)
 	h.idp.Change(func(b *oidcmock.Behaviour) {
 		b.WithNewToken = oidcmock.Claims{"id_token": h.idp.Sign(oidcmock.Claims{"sub": "7", "groups": "b"})}
 	})
-	h.tab(t).signIn("alice").wantSignedIn(true)
+	script.expect(script.do("GET", "/pins", ""), 200)
 	h.wantGroups("alice", "b") // the dormant single sign-on was renewed
-	wantUnchecked(0)
-
-	h.Must(t, root, &chat.SignOut{User: accountOf("alice")})
-	wantUnchecked(0)
-	h.tab(t).signIn("alice")
-	wantUnchecked(1)
 }
 
 func TestUnchangedGroupsClaimAddsNoEvent(t *testing.T) {

@@ -144,12 +144,12 @@ func TestLastPush(t *testing.T) {
 		"a weekend":        {func(h *ssoHouse, _ *tab) { h.pass(weekend) }, false},
 		"its own sign-out": {func(_ *ssoHouse, phone *tab) { phone.ask("DELETE", "/session", nil, nil, 204) }, false},
 		"a new sign-in": {func(h *ssoHouse, phone *tab) {
-			h.setPassword(t, "alice", "secret alice", false)
+			h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
 			phone.signIn("alice").ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
 		}, false},
 		"another device": {func(h *ssoHouse, phone *tab) {
 			id := phone.wantSignedIn(true).SignIn
-			h.tab(t).signIn("alice").ask("DELETE", "/me/sign-ins/"+string(id), nil, nil, 204)
+			h.freshSignOn().ask("DELETE", "/me/sign-ins/"+string(id), nil, nil, 204)
 		}, true},
 		"the provider": {func(h *ssoHouse, _ *tab) {
 			h.pass(3 * time.Hour)
@@ -246,7 +246,7 @@ func TestTokenOfAPersonFollowsTheProvider(t *testing.T) {
 	h.pass(3 * time.Hour)
 	setDisabled(true)
 	h.pass(time.Hour)
-	if h.State().CheckSuspension(aliceURI, h.Now()) == nil {
+	if h.State().CheckCredential(aliceURI, chat.CredentialToken, event.DoorBot, h.Now()) == nil {
 		t.Fatal("the stream does not count as use")
 	}
 	sure(io.ReadAll(stream)) // it ends

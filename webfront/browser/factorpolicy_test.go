@@ -64,6 +64,9 @@ func TestRequiredFactorSuspendsTokensOfPeople(t *testing.T) {
 	h.setPassword(t, "carol", "secret carol", true)
 	alice := h.tab(t).signIn("alice")
 	personal, program := h.bot(t, "alice", "secret alice", "Lobby"), h.bot(t, "carol", "secret carol", "Lobby")
+	carol, _ := h.State().User(accountOf("carol"))
+	carol.Info.Bot = true
+	h.Must(t, root, &chat.ChangeUser{User: carol.URI, Info: carol.Info})
 	own, sum := root, sha256.Sum256([]byte("own"))
 	own.By = aliceURI
 	h.Must(t, own, &chatcmd.IssueOwnToken{SHA256: sum[:]})
@@ -75,8 +78,7 @@ func TestRequiredFactorSuspendsTokensOfPeople(t *testing.T) {
 
 	var rule adminapi.FactorRule
 	alice.ask("POST", consolePath+"/second-factor?everybody=true", nil, &rule, 200)
-	got := fmt.Sprint(rule.LoseTokens, rule.UndeclaredBots)
-	if got != "[sip:alice@contoso.test] [sip:carol@contoso.test]" || !slices.Contains(rule.MustEnrol, aliceURI) {
+	if fmt.Sprint(rule.LoseTokens) != "[sip:alice@contoso.test]" || !slices.Contains(rule.MustEnrol, aliceURI) {
 		t.Errorf("the rule is %+v", rule)
 	}
 	for lines.Scan() {
@@ -104,9 +106,6 @@ func TestFactorOfProviderMeetsTheRuleForEverybody(t *testing.T) {
 	withFactor.ask("GET", "/rooms", nil, nil, 200)
 	without, _ := h.signOn("7", "alice")
 	without.refusedBy(chat.RuleFactorNeeded, 403, "GET", "/rooms", nil)
-	thief := h.tab(t).signIn("alice")
-	thief.refusedBy(chat.RuleFactorNeeded, 403, "GET", "/rooms", nil)
-	thief.refusedBy(chat.RuleFactorNeeded, 403, "POST", "/me/factors/begin", body{"type": "totp"})
 }
 
 func TestEnrolmentLinkDoesNothingElse(t *testing.T) {

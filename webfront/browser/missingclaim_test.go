@@ -65,7 +65,7 @@ func TestClaimThatUserInfoHasCarried(t *testing.T) {
 	}
 }
 
-func TestClaimThatNeverCameChangesNothing(t *testing.T) {
+func TestClaimThatNeverCameMeansNoGroups(t *testing.T) {
 	administer := func(h *ssoHouse) {
 		a := h.State().Directory().GroupByName("a")
 		h.Must(t, root, &chat.ChangeGroup{ID: a.ID, Info: a.Info, Add: []event.Principal{accountOf("alice")}})
@@ -92,35 +92,13 @@ func TestClaimThatNeverCameChangesNothing(t *testing.T) {
 			alice, _ := h.signOn("7", "alice")
 			alice.wantSignedIn(true)
 			h.signOn("9", "nina")
-			h.wantGroups("alice", "a")
-			const named = "groups of alice@contoso.test, nina@contoso.test."
+			h.wantGroups("alice", "")
+			const named = "nina@contoso.test. For"
 			if err := h.front.cfg.Provider.GroupsErr(); !strings.Contains(fmt.Sprint(err), named) {
 				t.Errorf("the health check says %v", err)
 			}
 		})
 	}
-}
-
-// Format 0.6 did not store which answers of the provider carry the claim.
-func TestMissingClaimOfASignInOfFormat06(t *testing.T) {
-	h := newSSOHouse(t, admintest.New(t, ""), withGroupsClaim)
-	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "a", ClaimValue: "a"}})
-	h.BeforeSubmit = func(r chat.Request) error {
-		if in, ok := r.Command.(*chat.SignIn); ok {
-			in.Groups.Form = event.ClaimForm{}
-		}
-		return nil
-	}
-	alice, _ := h.signOn("7", "alice", "groups", "a")
-	alice.listen()
-	h.BeforeSubmit = nil
-	without, _ := h.signOn("7", "alice")
-	without.wantSignedIn(true)
-	h.wantGroups("alice", "a")
-
-	h.pass(time.Hour) // a renewal brings the claim
-	h.signOn("7", "alice")
-	h.wantGroups("alice", "")
 }
 
 func TestTooManyMissingClaimsWait(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oidcmock"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/browser/internal/signin"
@@ -48,18 +47,12 @@ func (h *ssoHouse) signOutStopping(b *tab, want ...string) {
 
 func TestSignOutNamesTheDevicesThatItStops(t *testing.T) {
 	h := newSSOHouse(t, admintest.New(t, ""))
-	byPassword := h.tab(t).signIn("alice")
-	h.issueDevicePassword(byPassword, "Independent")
+	h.issueDevicePassword(h.tab(t).signIn("alice"), "Earlier")
 	office, home := h.freshSignOn(), h.freshSignOn()
 	h.issueDevicePassword(office, "Desk")
 	h.issueDevicePassword(home, "Kitchen")
 	h.signOutStopping(office)
-	h.signOutStopping(home, "Desk", "Kitchen")
-	h.signOutStopping(byPassword)
-
-	only := &chatcmd.RecordSettings{Settings: []event.SettingChange{{Key: "oidc.only", New: "true"}}}
-	h.Must(t, chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), only)
-	h.signOutStopping(h.freshSignOn(), "Desk", "Independent", "Kitchen")
+	h.signOutStopping(home, "Desk", "Earlier", "Kitchen")
 }
 
 func TestSignOutOfTheOnlySignOnWithAFactorStopsDevices(t *testing.T) {
@@ -74,6 +67,9 @@ func TestSignOutOfTheOnlySignOnWithAFactorStopsDevices(t *testing.T) {
 func TestDeviceIsWarnedByTheRuleOfTheWebClient(t *testing.T) {
 	h := newSSOHouse(t, admintest.New(t, ""))
 	independent := h.issueDevicePassword(h.tab(t).signIn("alice"), "Independent")
+	if ends, _ := h.front.SignOnEnd(independent); ends != 0 {
+		t.Errorf("a password that needs no sign-on ends at %v", ends.UTC())
+	}
 	office := h.freshSignOn()
 	password := h.issueDevicePassword(office, "Desk")
 	wantAsIn := func(when string, offer Offer) {
@@ -85,9 +81,6 @@ func TestDeviceIsWarnedByTheRuleOfTheWebClient(t *testing.T) {
 		}
 	}
 	wantAsIn("with one sign-on", office.wantSignedIn(true))
-	if ends, _ := h.front.SignOnEnd(independent); ends != 0 {
-		t.Errorf("a password that needs no sign-on ends at %v", ends.UTC())
-	}
 
 	h.Advance(time.Hour)
 	ofHome := h.freshSignOn().wantSignedIn(true)

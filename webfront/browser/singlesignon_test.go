@@ -163,6 +163,35 @@ func TestLeaverIsSignedOutWithinTheHour(t *testing.T) {
 	}
 }
 
+func TestBoundAccountTakesNoPassword(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""))
+	byPassword, script := h.tab(t).signIn("alice"), h.bot(t, "alice", "secret alice", "Lobby")
+	lines, _ := script.listen("")
+	alice, offer := h.signOn("7", "alice")
+	byPassword.wantSignedIn(false)
+	alice.ask("PUT", "/me/password", passwordChange{Old: "secret alice", New: "correct horse"}, nil, 409)
+	if offer.Me.Password || !offer.Me.SingleSignOn {
+		t.Errorf("the web client is told %+v", offer.Me)
+	}
+	var ofBound, ofNobody struct{ Detail string }
+	h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, &ofBound, 401)
+	h.tab(t).ask("POST", "/session", Credentials{"nobody", "secret alice"}, &ofNobody, 401)
+	if ofBound != ofNobody || !strings.Contains(ofBound.Detail, "single sign-on") {
+		t.Errorf("a bound account gets %q, and an unknown one %q", ofBound, ofNobody)
+	}
+
+	script.expect(script.do("GET", "/pins", ""), 200)
+	h.idp.Change(func(b *oidcmock.Behaviour) { b.Disabled["7"] = true })
+	h.pass(time.Hour)
+	script.expect(script.do("GET", "/pins", ""), 403)
+	for lines.Scan() {
+		t.Log("before the stream ends:", lines.Text())
+	}
+	h.idp.Change(func(b *oidcmock.Behaviour) { b.Disabled["7"] = false })
+	h.signOn("7", "alice")
+	script.expect(script.do("GET", "/pins", ""), 200)
+}
+
 func TestNewLeaderMakesUpForAllRenewals(t *testing.T) {
 	h := newSSOHouse(t, admintest.New(t, ""))
 	for range 10 {
@@ -349,7 +378,6 @@ func TestBackChannelLogout(t *testing.T) {
 	laptop, _ := h.signOn("7", "alice", "sid", "laptop")
 	phone, _ := h.signOn("7", "alice", "sid", "phone")
 	bob, _ := h.signOn("8", "bob", "sid", "desk")
-	withPassword := h.tab(t).signIn("alice")
 
 	invalid := []string{
 		"",
@@ -374,7 +402,7 @@ func TestBackChannelLogout(t *testing.T) {
 
 	again, _ := h.signOn("7", "alice")
 	send(everywhere, http.StatusBadRequest)
-	for _, b := range []*tab{again, bob, withPassword} {
+	for _, b := range []*tab{again, bob} {
 		b.wantSignedIn(true)
 	}
 	var recorded uint64

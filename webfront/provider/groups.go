@@ -43,19 +43,24 @@ func (g *Groups) Mapped(st *chat.State) chatcmd.GroupsClaim {
 }
 
 // ClaimFor is Mapped with what the pool remembers of an account. Keycloak and Entra ID omit the claim of somebody
-// without a group, so a claim counts as empty if it is missing from a kind of answer that has carried it before. If the
-// groups stay unknown, GroupsErr names the account.
+// without a group, so a missing claim counts as empty. A renewal without an ID token shows that only if the userinfo
+// endpoint has carried the claim before. GroupsErr names the account if its groups stay unknown, or if the claim is
+// missing at its first single sign-on.
 func (p *Provider) ClaimFor(st *chat.State, user event.Principal, g *Groups) chatcmd.GroupsClaim {
 	if g == nil {
 		return chatcmd.GroupsClaim{}
 	}
 	claim, before := g.Mapped(st), st.ClaimForm(user)
 	form := event.ClaimForm{Name: p.cfg.GroupsClaim}
-	if before.Name == form.Name { // a mistyped oidc.groups_claim must not take groups away
+	if before.Name == form.Name {
 		form.InIDToken, form.InUserInfo = before.InIDToken, before.InUserInfo
 	}
-	if g.missing && (g.fromIDToken && form.InIDToken || g.fromUserInfo && form.InUserInfo) {
-		p.noteGroups(user, nil)
+	if g.missing && (g.fromIDToken || g.fromUserInfo && form.InUserInfo) {
+		if _, bound := st.Binding(user); bound {
+			p.noteGroups(user, nil)
+		} else {
+			p.noteGroups(user, g.unknown)
+		}
 		return chatcmd.GroupsClaim{Present: true, AsOf: st.Offset(), Form: form, Missing: true}
 	}
 	p.noteGroups(user, g.unknown)

@@ -47,12 +47,9 @@ func TestSignOutNamesThePhonesThatItStops(t *testing.T) {
 	alice.answer("Cancel")
 
 	byPassword := openLate(t, p, "https://"+pool.https(0)+"/")
+	byPassword.quiet = true
 	byPassword.click(`//button[.="Alice"]`)
-	byPassword.account("Sign-ins")
-	byPassword.click(`//dialog//button[starts-with(@aria-label, "End: Chrome")]`)
-	byPassword.find(question)
-	byPassword.find(`//dialog[contains(., "End this sign-in?")]`)
-	byPassword.answer("Cancel")
+	byPassword.find(`//*[contains(text(), "If you have used single sign-on before")]`)
 
 	alice.account("Sign out")
 	alice.find(question)

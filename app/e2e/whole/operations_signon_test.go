@@ -1,6 +1,7 @@
 package whole
 
-// This file has the operations and the oracle for single sign-on. An account stays bound after them.
+// This file has the operations and the oracle for single sign-on. They leave the staff unbound, because the other
+// operations use passwords.
 
 import (
 	"net/url"
@@ -15,17 +16,19 @@ import (
 const (
 	signOnOracle = "single sign-on"
 
-	signOnDisagrees    = "`user get` and a single sign-on disagree"
-	namesakeSignsOn    = "another user of the provider gets into a bound account"
-	signOnOutlivesEnd  = "a single sign-on works after its end"
-	signOnIsMislisted  = "the list of sign-ins and a single sign-on's browser disagree"
-	passwordSignInEnds = "the end of a single sign-on ends a sign-in with a password"
+	signOnDisagrees   = "`user get` and a single sign-on disagree"
+	namesakeSignsOn   = "another user of the provider gets into a bound account"
+	signOnOutlivesEnd = "a single sign-on works after its end"
+	signOnIsMislisted = "the list of sign-ins and a single sign-on's browser disagree"
+	passwordOutlives  = "a bound account takes its password in parley, or `user get` disagrees"
 )
 
 // A signOnAccount is what `user get` says about single sign-on.
 type signOnAccount struct {
 	MayChat bool   `json:"may_chat"`
 	Subject string `json:"oidc_subject"` // empty: the account is not bound
+
+	PasswordRefused bool `json:"password_refused"`
 }
 
 func (w *world) signOnAccountOf(name string) signOnAccount {
@@ -118,9 +121,18 @@ func (w *world) compareEndedSignOn(p *person, browser *pooltest.Client) {
 		w.report(signOnOracle, signOnOutlivesEnd, "%s", p)
 	}
 	w.compareSignOnWithList(p, browser)
-	if me := p.browser.Do("GET /me"); !me.OK() {
-		w.report(signOnOracle, passwordSignInEnds, "%s: %v", p, me)
+	account := w.signOnAccountOf(p.name)
+	isRefused := account.Subject != "" && !w.isUpgrading()
+	again := w.watched(w.pool.Browser(w.nodeOf(p)), p).SignIn(p.name, pooltest.Password)
+	if me := p.browser.Do("GET /me"); me.OK() == isRefused || again.OK() == isRefused ||
+		account.PasswordRefused != isRefused {
+		w.report(signOnOracle, passwordOutlives, "%s has %+v, and gets %v and %v", p, account, me, again)
 	}
+	if account.Subject != "" {
+		w.send(w.admin(), "DELETE /users/%s/binding", p.name)
+	}
+	w.send(w.admin(), "DELETE /users/%s/sign-ins", p.name)
+	w.signedOut(p)
 }
 
 // compareSignOnWithList needs the only single sign-on of a person.

@@ -84,6 +84,10 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 		if len(u.HoldsToWiden) > 0 {
 			question += " This also " + u.Widening() + "."
 		}
+		for _, lost := range u.LostWaysIn {
+			const names = 5
+			question += " It " + lost.Describe(names) + "."
+		}
 		if err := a.Confirm(f, question); err != nil {
 			return err
 		}
@@ -97,7 +101,11 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 		}
 		return a.showUpgrade(u)
 	}
-	var foreseen adminapi.WhatIf
+	var foreseen struct {
+		adminapi.WhatIf
+		LostWaysIn []adminapi.LostWayIn `json:"lost_ways_in,omitempty"`
+	}
+	foreseen.LostWaysIn = u.LostWaysIn
 	switch err := c.Do(ctx, r, &foreseen); {
 	case err != nil:
 		return err
@@ -110,6 +118,9 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 			u.NewestFormat, u.Format)
 		if len(u.HoldsToWiden) > 0 {
 			a.Say("what if: it also %s", u.Widening())
+		}
+		for _, lost := range u.LostWaysIn {
+			a.Say("what if: it %s", lost.Describe(len(lost.Accounts)))
 		}
 	}
 	return nil

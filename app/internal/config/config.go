@@ -427,7 +427,7 @@ type Mail struct {
 	MissedAfter time.Duration `koanf:"missed_after" scope:"pool"`
 }
 
-// OIDC is a service for signing in to the web client with OpenID Connect, beside the pool's own passwords. Every
+// OIDC is a service for signing in to the web client with OpenID Connect. Every
 // node has the same settings. The service sends people back to /chat/v1/provider/done at public_url, or else at the
 // host that they see in the browser.
 type OIDC struct {

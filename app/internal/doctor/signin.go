@@ -49,8 +49,7 @@ func unsafeSecrets(f Facts, out *findings) {
 func singleSignOn(f Facts, out *findings) {
 	const names = 20
 	sso := f.SignIn.SingleSignOn
-	isOnly := sso != nil && sso.Only != nil && sso.Only.On
-	if isOnly {
+	if sso != nil && sso.Only != nil && sso.Only.On {
 		for _, effect := range sso.Only.Sentences(names) {
 			out.hint("sign-in", "%s", effect)
 		}
@@ -74,24 +73,15 @@ func singleSignOn(f Facts, out *findings) {
 			"the open rooms of both sides: %s. If that is wrong, correct their groups at the provider",
 			adminapi.FirstNames(sso.OnNoSide, names, len(sso.OnNoSide)))
 	}
-	if len(sso.UncheckedGroups) > 0 {
-		out.hint("sign-in", "these people are signed in without single sign-on, so their groups do not follow the "+
-			"provider: %s. Set oidc.only, or change their groups in parley too",
-			adminapi.FirstNames(sso.UncheckedGroups, names, len(sso.UncheckedGroups)))
+	if len(sso.LockedOut) > 0 {
+		out.bad("sign-in", "", "these people cannot sign in, because they are bound to a single sign-on provider that "+
+			"the pool does not use: %s. Disable the leavers, and run `parley user unbind ADDRESS` for the others",
+			adminapi.FirstNames(sso.LockedOut, names, len(sso.LockedOut)))
 	}
 	if len(sso.UnmatchedValues) > 0 {
 		out.hint("sign-in", "the provider sends these values, which match no group: %s. To use one, run "+
 			"`parley group set GROUP --claim-value VALUE`", describeUnmatched(sso.UnmatchedValues))
 	}
-	outlastsProvider := func(credential string, accounts []event.Principal) {
-		if len(accounts) > 0 && !isOnly {
-			out.hint("sign-in", "these accounts also have %s, which works even if they are disabled at the "+
-				"provider: %s. Disable leavers in parley too", credential, adminapi.Examples(accounts, len(accounts)))
-		}
-	}
-	outlastsProvider("a password", sso.WithPassword)
-	outlastsProvider("a token for the admin API", sso.WithToken)
-	outlastsProvider("a token for a bot or a webhook", sso.WithBotToken)
 }
 
 func describeUnmatched(values []adminapi.UnmatchedValue) string {

@@ -27,12 +27,9 @@ func TestSignInFindings(t *testing.T) {
 		{sso(adminapi.SingleSignOn{SignIns: 2}), "", false},
 		{sso(adminapi.SingleSignOn{Doubles: double}), "ann.berg@contoso.test, ann.lund@contoso.test", true},
 		{sso(adminapi.SingleSignOn{SignIns: 2, Unrenewed: 1}), "offline_access", false},
-		{sso(adminapi.SingleSignOn{WithPassword: ann}), "also have a password", false},
+		{sso(adminapi.SingleSignOn{LockedOut: ann}), "parley user unbind", true},
 		{sso(adminapi.SingleSignOn{OnNoSide: ann}), "on no side", false},
-		{sso(adminapi.SingleSignOn{UncheckedGroups: ann}), "groups do not follow", false},
 		{sso(adminapi.SingleSignOn{UnmatchedValues: unmatched}), `no group: "/a\n" (for ann`, false},
-		{sso(adminapi.SingleSignOn{WithToken: ann}), "token for the admin API", false},
-		{sso(adminapi.SingleSignOn{WithBotToken: ann}), "token for a bot", false},
 		{SignInFacts{Secrets: []adminapi.UnsafeSecrets{revoked}}, "of ann are encrypted with a revoked", true},
 	} {
 		var found findings

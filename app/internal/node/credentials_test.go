@@ -17,6 +17,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -39,6 +40,8 @@ import (
 )
 
 const holderPassword = "a long password"
+
+const sipByPassword = "SIP with parley's password"
 
 var operator = chat.Origin{By: "admin:test", Trusted: true}
 
@@ -142,6 +145,7 @@ func (p *accessPool) revokeKey() {
 type holder struct {
 	*accessPool
 	name     string
+	password string
 	web      *http.Client
 	botToken string
 	closed   map[string]*atomic.Bool // the stream and the SIP connections, by their column in the manual
@@ -193,13 +197,30 @@ func (h *holder) mustSend(method, path string, body, into any, header ...string)
 func (p *accessPool) newBrowser(name string) *holder {
 	lastYear := windowsTime(time.Now().AddDate(-1, 0, 0))
 	p.changeDirectory(func(c *ldaptest.Content) { c.User(name, ldaptest.Base, "pwdLastSet", lastYear) })
+	h := p.openBrowser(name, ldaptest.UserPassword)
+	p.idp.Next(name, name+"@contoso.test", "auth_time", time.Now().Unix())
+	h.send("GET", browser.Prefix+"/provider", nil, nil)
+	return h.subscribe()
+}
+
+// newLocalBrowser is newBrowser for an account that only parley knows.
+func (p *accessPool) newLocalBrowser(name string) *holder {
+	h := p.openBrowser(name, holderPassword)
+	p.do(&chat.CreateUser{User: h.account(), Info: event.UserInfo{Enabled: true}})
 	p.setPassword(name, holderPassword)
+	h.mustSend("POST", browser.Prefix+"/session", browser.Credentials{Address: name, Password: holderPassword}, nil)
+	return h.subscribe()
+}
+
+func (p *accessPool) openBrowser(name, password string) *holder {
 	jar, err := cookiejar.New(nil)
 	p.must(err)
 	transport := &http.Transport{TLSClientConfig: p.identity.PeerClient(p.cfg.Node)}
-	h := &holder{accessPool: p, name: name, web: &http.Client{Jar: jar, Transport: transport}}
-	p.idp.Next(name, name+"@contoso.test", "auth_time", time.Now().Unix())
-	h.send("GET", browser.Prefix+"/provider", nil, nil)
+	return &holder{accessPool: p, name: name, password: password, web: &http.Client{Jar: jar, Transport: transport}}
+}
+
+func (h *holder) subscribe() *holder {
+	p, name := h.accessPool, h.name
 	key, err := ecdh.P256().GenerateKey(rand.Reader)
 	p.must(err)
 	encode := base64.RawURLEncoding.EncodeToString
@@ -211,9 +232,10 @@ func (p *accessPool) newBrowser(name string) *holder {
 	return h
 }
 
-func (p *accessPool) newHolder(name string) *holder {
-	h := p.newBrowser(name)
-	h.closed = map[string]*atomic.Bool{"Open stream": {}, "SIP with a device password": {}, "Other SIP": {}}
+// withAllCredentials adds the other credentials to a browser.
+func (h *holder) withAllCredentials() *holder {
+	p, name := h.accessPool, h.name
+	h.closed = map[string]*atomic.Bool{"Open stream": {}, "SIP with a device password": {}, sipByPassword: {}}
 	stream, err := h.web.Get("https://" + p.Addresses().HTTPS + browser.Prefix + "/events")
 	p.must(err)
 	p.t.Cleanup(func() { _ = stream.Body.Close() })
@@ -222,12 +244,12 @@ func (p *accessPool) newHolder(name string) *holder {
 		h.closed["Open stream"].Store(true)
 	}()
 	var issued struct{ Token, Password string }
-	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+holderPassword))
+	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+h.password))
 	h.mustSend("POST", browser.BotPrefix+"/token", nil, &issued, "Authorization", basic)
 	h.botToken = issued.Token
 	h.mustSend("POST", browser.Prefix+"/me/device-passwords", map[string]string{"name": "Phone"}, &issued)
 	for column, password := range map[string]string{
-		"SIP with a device password": issued.Password, "Other SIP": holderPassword,
+		"SIP with a device password": issued.Password, sipByPassword: h.password,
 	} {
 		phone := siptest.Dial(siptest.Options{
 			Addr: p.Addresses().SIP, User: name + "@contoso.test", Password: password, Epid: fmt.Sprint(len(column)),
@@ -235,7 +257,7 @@ func (p *accessPool) newHolder(name string) *holder {
 		})
 		p.t.Cleanup(phone.Close)
 		if answer := phone.Register(); answer == nil || answer.Status() != http.StatusOK {
-			p.t.Fatalf("%s: %v, %v", column, answer, phone.Err())
+			h.closed[column].Store(true)
 		}
 	}
 	return h
@@ -322,14 +344,18 @@ func TestWhenCredentialsEnd(t *testing.T) {
 	p, table := newAccessPool(t), tableOfCredentials(t)
 	columns, rows := table[0][1:], table[1:]
 	var holders []*holder
-	for i := range rows {
-		holders = append(holders, p.newHolder(fmt.Sprint("holder", i)))
+	for i, row := range rows {
+		newBrowser := p.newLocalBrowser
+		if slices.Contains(row, "never works") {
+			newBrowser = p.newBrowser
+		}
+		holders = append(holders, newBrowser(fmt.Sprint("holder", i)).withAllCredentials())
 	}
 	p.tryPushes(holders)
-	for _, h := range holders {
-		for _, column := range columns {
-			if !h.works(column) {
-				t.Fatalf("%s does not work to begin with", column)
+	for i, h := range holders {
+		for j, column := range columns {
+			if works := h.works(column); works == (rows[i][j+1] == "never works") {
+				t.Fatalf("%s: %s works to begin with: %t", rows[i][0], column, works)
 			}
 		}
 	}
@@ -369,9 +395,10 @@ func TestRevokedKeyEncryptsNothingNew(t *testing.T) {
 	p.must(err)
 	thief, err := passwords.NewVault(func() ([][]byte, error) { return pki.Seeds(stolen), nil })
 	p.must(err)
-	early := p.newHolder("early")
+	early := p.newLocalBrowser("early").withAllCredentials()
+	p.newBrowser("renewed")
 	p.revokeKey()
-	p.newHolder("late")
+	p.newLocalBrowser("late").withAllCredentials()
 
 	until(t, "the refresh token is encrypted again", func() bool {
 		return !strings.Contains(secrets.Summary(secrets.Unsafe(p.views.State(), p.vault)), "refresh tokens")

@@ -87,15 +87,13 @@ func (n *Node) describeLockouts() string {
 	return strings.Join(n.lockouts.of(n.views.State()).Sentences(names), "; ")
 }
 
-// signOnOnlyProblem warns of the ways round oidc.only. People who have yet to sign in are no fault.
+// signOnOnlyProblem warns if oidc.only does not apply. People who have yet to sign in are no fault.
 func (n *Node) signOnOnlyProblem(context.Context) error {
 	switch st := n.views.State(); {
 	case n.starting("the node") != nil:
 		return ops.Unchecked("the node has not started yet")
 	case !st.SingleSignOnOnly():
 		return errors.New("oidc.only does not apply, because the audit log lacks the settings of this node")
-	case len(n.lockouts.of(st).Undeclared) > 0:
-		return errors.New(n.describeLockouts())
 	}
 	return nil
 }

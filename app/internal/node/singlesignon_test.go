@@ -236,13 +236,13 @@ func TestSingleSignOnOnly(t *testing.T) {
 	}
 	preview := adminapi.SingleSignOnOnlyOf(ann.views.State(), ann.raft.Now())
 	if !slices.Contains(preview.Unbound, ann.account()) || !slices.Contains(preview.Suspended, ann.account()) ||
-		slices.Contains(preview.Unbound, bot.account()) || !slices.Contains(preview.Undeclared, script.account()) {
+		slices.Contains(preview.Unbound, bot.account()) || !slices.Contains(preview.Suspended, script.account()) {
 		t.Errorf("the preview is %+v", preview)
 	}
 
 	setOnly(true)
 	until(t, "the end of the SIP sign-in", byAccount.Load)
-	if err := p.nodes[2].signOnOnlyProblem(t.Context()); err == nil || !strings.Contains(err.Error(), "script@") {
+	if err := p.nodes[2].signOnOnlyProblem(t.Context()); err != nil {
 		t.Errorf("health says %v", err)
 	}
 	ann.want(401, "GET", browser.Prefix+"/me", nil)
@@ -253,8 +253,8 @@ func TestSingleSignOnOnly(t *testing.T) {
 	for h, status := range map[*holder]int{ann: 403, script: 403, bot: 201} {
 		h.want(status, "POST", browser.BotPrefix+"/token", nil, h.basic()...)
 	}
-	if !bot.works("Bot token") || !script.works("Bot token") {
-		t.Error("a program is locked out")
+	if !bot.works("Bot token") || script.works("Bot token") {
+		t.Error("the token of the declared bot must work, and no other")
 	}
 	bot.wantSIP(200, holderPassword)
 	ann.wantSIP(503, password)
@@ -270,6 +270,10 @@ func TestSingleSignOnOnly(t *testing.T) {
 	wantTokens(403)
 
 	setOnly(false)
+	wantTokens(403) // the account is still bound
+	ann.want(401, "POST", browser.Prefix+"/session", credentials)
+	ann.do(&chat.UnbindAccount{User: ann.account()})
+	until(t, "the end of the binding", func() bool { return !ann.views.State().DependsOnProvider(ann.account()) })
 	wantTokens(200)
 	ann.want(200, "POST", browser.Prefix+"/session", credentials)
 }

@@ -72,10 +72,9 @@ type FactorRule struct {
 	Everybody bool `json:"everybody" doc:"all people need a second factor, in every client"`
 
 	// These are filled if the rule is for everybody, or the request asks for them.
-	MustEnrol      []event.Principal `json:"must_enrol,omitempty" doc:"people without a known second factor"`
-	LoseSIP        []event.Principal `json:"lose_sip,omitempty" doc:"people whose SIP devices need new passwords"`
-	LoseTokens     []event.Principal `json:"lose_tokens,omitempty" doc:"people whose tokens stop until they enrol"`
-	UndeclaredBots []event.Principal `json:"undeclared_bots,omitempty" doc:"ordinary accounts that count as bots"`
+	MustEnrol  []event.Principal `json:"must_enrol,omitempty" doc:"people without a known second factor"`
+	LoseSIP    []event.Principal `json:"lose_sip,omitempty" doc:"people whose SIP devices need new passwords"`
+	LoseTokens []event.Principal `json:"lose_tokens,omitempty" doc:"people whose tokens stop until they enrol"`
 }
 
 // EnrolmentLink is the answer to POST /users/{user}/second-factor-link.

@@ -58,15 +58,12 @@ type SingleSignOn struct {
 
 	Doubles [][]event.Principal `json:"doubles" doc:"accounts that releases before 0.5 have bound to the same user"`
 
-	WithPassword []event.Principal `json:"with_password" doc:"enabled bound accounts that also have a local password"`
-	WithToken    []event.Principal `json:"with_token" doc:"enabled bound accounts that have a token for this API"`
-	WithBotToken []event.Principal `json:"with_bot_token" doc:"the same with a token for a bot or a webhook"`
-	Unrenewed    int               `json:"unrenewed" doc:"sign-ins for which the pool has no refresh token"`
-	SignIns      int               `json:"sign_ins" doc:"all sign-ins through a provider"`
+	Unrenewed int `json:"unrenewed" doc:"sign-ins for which the pool has no refresh token"`
+	SignIns   int `json:"sign_ins" doc:"all sign-ins through a provider"`
 
 	OnNoSide []event.Principal `json:"on_no_side,omitempty" doc:"bound accounts on neither side of a mapped barrier"`
 
-	UncheckedGroups []event.Principal `json:"unchecked_groups,omitempty" doc:"signed in, but not through the provider"`
+	LockedOut []event.Principal `json:"locked_out,omitempty" doc:"bound to a provider that the pool does not use"`
 
 	UnmatchedValues []UnmatchedValue `json:"unmatched_values,omitempty" doc:"of groups claims; the most frequent first"`
 

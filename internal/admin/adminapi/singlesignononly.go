@@ -9,18 +9,17 @@ import (
 type SingleSignOnOnly struct {
 	On bool `json:"on" doc:"a running node has the key"`
 
-	Unbound    []event.Principal `json:"unbound" doc:"enabled people who have never used single sign-on"`
-	Suspended  []event.Principal `json:"suspended" doc:"people with a token or device password, but no single sign-on"`
-	OverSIP    []event.Principal `json:"over_sip" doc:"people with a SIP client that has no device password"`
-	Undeclared []event.Principal `json:"undeclared" doc:"accounts that are only presumed to be those of programs"`
-	NoAccount  []event.Principal `json:"no_account" doc:"administrators who have a token, but no account"`
+	Unbound   []event.Principal `json:"unbound" doc:"enabled people who have never used single sign-on"`
+	Suspended []event.Principal `json:"suspended" doc:"people with a token or device password, but no single sign-on"`
+	OverSIP   []event.Principal `json:"over_sip" doc:"people with a SIP client that has no device password"`
+	NoAccount []event.Principal `json:"no_account" doc:"administrators who have a token, but no account"`
 }
 
 // SingleSignOnOnlyOf goes through all accounts.
 func SingleSignOnOnlyOf(s *chat.State, now event.Time) SingleSignOnOnly {
 	none := []event.Principal{}
 	out := SingleSignOnOnly{
-		On: s.SingleSignOnOnly(), Unbound: none, Suspended: none, OverSIP: none, Undeclared: none, NoAccount: none,
+		On: s.SingleSignOnOnly(), Unbound: none, Suspended: none, OverSIP: none, NoAccount: none,
 	}
 	hasToken := map[event.Principal]bool{}
 	for token := range s.AdminTokens() {
@@ -33,11 +32,7 @@ func SingleSignOnOnlyOf(s *chat.State, now event.Time) SingleSignOnOnly {
 		}
 	}
 	for account := range s.Users() {
-		switch user := account.URI; {
-		case !s.Enabled(user) || s.IsDeclaredBot(user):
-		case s.BelongsToProgram(user):
-			out.Undeclared = append(out.Undeclared, user)
-		default:
+		if user := account.URI; s.Enabled(user) && !s.IsDeclaredBot(user) {
 			out.addPerson(s, user, hasToken[user], now)
 		}
 	}
@@ -70,11 +65,9 @@ func (o *SingleSignOnOnly) Sentences(most int) (all []string) {
 		}
 	}
 	add("locks out these people, who have never used single sign-on, unless the provider knows them", o.Unbound)
-	add("suspends the tokens and SIP devices of these people until their next single sign-on", o.Suspended)
+	add("suspends the tokens and SIP devices of these people until their next single sign-on "+
+		"(declare a program's account with `parley user set ADDRESS --bot`)", o.Suspended)
 	add("signs out the SIP clients of these people, which need device passwords", o.OverSIP)
-	add("takes these accounts for programs, so their tokens work without the provider, "+
-		"but their passwords get no new tokens and admit no SIP client "+
-		"(confirm each with `parley user set ADDRESS --bot`, or revoke its tokens)", o.Undeclared)
 	add("does not apply to the tokens of these administrators, who have no account", o.NoAccount)
 	return all
 }

@@ -23,6 +23,8 @@ type Upgrade struct {
 	Widened      []upgrade.Account `json:"widened" doc:"these accounts; empty without the right admin.read"`
 
 	HoldsToWiden []string `json:"holds_to_widen" doc:"legal holds that finishing widens; needs the right hold.read"`
+
+	LostWaysIn []LostWayIn `json:"lost_ways_in,omitempty" doc:"what finishing closes; needs the right user.read"`
 }
 
 // UpgradeObstacles describes each node whose status prevents finishing the upgrade to this version.
@@ -62,6 +64,10 @@ func (u Upgrade) Findings() []Finding {
 	found := []Finding{{Check: "upgrade", OK: u.Finished, Text: u.Summary()}}
 	if len(u.HoldsToWiden) > 0 {
 		found = append(found, Finding{Check: "upgrade", Text: "finishing the upgrade " + u.Widening()})
+	}
+	for _, lost := range u.LostWaysIn {
+		const names = 20
+		found = append(found, Finding{Check: "upgrade", Text: "finishing the upgrade " + lost.Describe(names)})
 	}
 	for _, account := range u.Widened {
 		found = append(found, Finding{Check: "access", Text: account.Advice()})

@@ -45,6 +45,8 @@ type User struct {
 	Title string `json:"title,omitempty" doc:"job title; it replaces the one in the user's profile"`
 	Bot   bool   `json:"bot,omitempty" doc:"it is a bot account, or a program has a token for all its rooms"`
 
+	PasswordRefused bool `json:"password_refused,omitempty" doc:"single sign-on or a directory replaces the password"`
+
 	BotAccount bool `json:"bot_account,omitempty" doc:"an administrator has made or declared it for a program"`
 
 	Privileged bool `json:"privileged,omitempty" doc:"has a role, so only an administrator may change the account"`
@@ -190,6 +192,7 @@ func showUser(v View, u chat.User) User {
 		EffectivePolicy: effective, EffectivePolicyReason: reason,
 		MailRefused:       s.MailRecord(u.URI).Refusal,
 		InvitationQueued:  isQueued,
+		PasswordRefused:   s.CheckOwnPassword(u.URI) != nil,
 		GuestUntil:        guestUntil(&u.Info),
 		SecondFactors:     factorTypes(s, u.URI),
 		Privileged:        s.AdminRoles(u.URI) != 0,

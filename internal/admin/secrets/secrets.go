@@ -58,7 +58,8 @@ func sampleSeeds(st *chat.State) iter.Seq2[string, []byte] {
 func accountPasswords(st *chat.State) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
 		for u := range st.Users() {
-			if len(u.Secret.Sealed) > 0 && !yield(u.URI.Address(), u.Secret.Sealed) {
+			isUsable := len(u.Secret.Sealed) > 0 && st.CheckOwnPassword(u.URI) == nil // no other can be replaced
+			if isUsable && !yield(u.URI.Address(), u.Secret.Sealed) {
 				return
 			}
 		}

@@ -310,8 +310,8 @@ func SuspendedBots(before, after *chat.State) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("this suspends the tokens of bots, because their issuers are then on a side of an "+
-		"information barrier: %s; an administrator on no side can replace each with `parley bot token`",
-		Some(bots, len(bots)))}
+		"information barrier: %s; an administrator on no side can replace each with `parley bot token`, "+
+		"or set a new password", Some(bots, len(bots)))}
 }
 
 // Opens warns, in ASCII, of what a choice of a side lets it read, or an exemption both sides. It is empty if none of the rooms has had

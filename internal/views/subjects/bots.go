@@ -21,5 +21,5 @@ func suspendedBots(s *chat.State) []Problem {
 	slices.Sort(bots)
 	return []Problem{{Check: "walls", Text: "suspended bot tokens: " + shortList(slices.Compact(bots)) +
 		". Their issuers are on a side of an information barrier. An administrator on no side replaces each with " +
-		"`parley bot token NAME`"}}
+		"`parley bot token NAME`, or sets a new password for a bot that has one"}}
 }

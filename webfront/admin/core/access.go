@@ -142,7 +142,7 @@ func (a *Server) checkSuspension(r *http.Request, c *Caller) {
 		token := &chat.SignedIn{User: c.Who, SignedIn: event.SignedIn{Door: event.DoorAdmin}}
 		c.unchecked = a.CheckSignOn(r.Context(), token)
 	}
-	if err := a.Pool.State().CheckSuspension(c.Who, a.Now()); err != nil {
+	if err := a.Pool.State().CheckCredential(c.Who, chat.CredentialAdminToken, event.DoorAdmin, a.Now()); err != nil {
 		c.barred = cmp.Or(c.unchecked, err)
 	}
 }

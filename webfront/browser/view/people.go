@@ -115,6 +115,8 @@ type Me struct {
 	HasRole    bool   `json:"has_role,omitempty"`   // the user can use the console
 	MayInvite  bool   `json:"may_invite,omitempty"` // the user may create accounts
 
+	SingleSignOn bool `json:"single_sign_on,omitempty"` // nothing else works without it
+
 	FixedPicture bool `json:"fixed_picture,omitempty"` // it comes from a directory
 
 	StatusUntil *time.Time `json:"status_until,omitempty"`
@@ -154,7 +156,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Password: own, Directory: kept, Archived: archived(st, &chat.Room{}),
 		Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
-		FixedPicture: st.HasDirectoryPicture(p),
+		FixedPicture: st.HasDirectoryPicture(p), SingleSignOn: st.DependsOnProvider(p),
 
 		StatusUntil: profile.StatusUntil, RoomManagementURL: l.RoomManagementURL,
 		Nameless: chat.CheckNameless(st, p) == nil, Notes: st.MayOpenNotes(p), TopicFeeds: topicFeedsOf(st, p),
@@ -171,11 +173,11 @@ func PersonsOf(st *chat.State, users []event.Principal) []Person {
 	return people
 }
 
-// PasswordsOf says whether the pool has a password of a user, and which directory has one.
+// PasswordsOf says whether the pool has a usable password of a user, and which directory has one.
 func PasswordsOf(st *chat.State, user event.Principal) (own bool, kept string) {
 	u, _ := st.User(user)
 	if logins.Keeps(st, user) {
 		kept = u.Info.Origin.Directory
 	}
-	return !directory.NoSecret(&u.Secret), kept
+	return !directory.NoSecret(&u.Secret) && st.CheckOwnPassword(user) == nil, kept
 }

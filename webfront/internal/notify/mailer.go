@@ -127,9 +127,7 @@ func addressedBy(st *chat.State, p *post) (users []event.Principal) {
 // mailAddressOf returns where a user wants mails about missed messages, or "".
 func mailAddressOf(st *chat.State, user event.Principal) string {
 	u, _ := st.User(user)
-	// A token for one room does not count, because a person who uses only SIP clients may have one.
-	isProgram := u.Info.Bot || st.IsBot(user) && st.BelongsToProgram(user)
-	if !st.Enabled(user) || st.Preferences(user).NoMail || isProgram || st.CheckOpen(user) != nil {
+	if !st.Enabled(user) || st.Preferences(user).NoMail || u.Info.Bot || st.CheckOpen(user) != nil {
 		return ""
 	}
 	if _, isOwed := st.OwedInvitation(user); isOwed {

@@ -51,7 +51,6 @@ export function factorsOfUser({ user, privileged, second_factors: types = [] }) 
  * @property {string[]} [must_enrol]
  * @property {string[]} [lose_sip]
  * @property {string[]} [lose_tokens]
- * @property {string[]} [undeclared_bots]
  */
 
 const path = "/second-factor";
@@ -69,7 +68,6 @@ const lockouts = (rule) =>
     ["Need an administrator", named(rule.locked_out)],
     ["Need new SIP passwords", named(rule.lose_sip)],
     ["Tokens stop until they enrol", named(rule.lose_tokens)],
-    ["Count as bots, and keep tokens", named(rule.undeclared_bots)],
   ]);
 
 async function requireOfEverybody() {

@@ -167,9 +167,22 @@ async function signIns(u, signal) {
 }
 
 /** @param {any} u */
+function describePassword(u) {
+  if (u.password_refused && u.oidc_issuer) {
+    return "Single sign-on replaces the password.";
+  }
+  if (u.password_set && !u.password_refused) {
+    return "A password is set.";
+  }
+  return u.directory ? `The directory ${u.directory} checks the password.` : "No password is set.";
+}
+
+/** @param {any} u */
 function password(u) {
   const unbind = async () => {
-    const note = "Their sign-ins through the service end. The next one binds the account again.";
+    const note =
+      "Their sign-ins through the service end. Until the next one binds the account again, " +
+      "an earlier password and their tokens work without the service.";
     finish(
       await change({
         method: "DELETE",
@@ -183,22 +196,14 @@ function password(u) {
   };
   return card(
     "Password",
-    el(
-      "p",
-      {},
-      u.password_set
-        ? "A password is set."
-        : u.directory
-          ? `The directory ${u.directory} checks the password.`
-          : "No password is set.",
-    ),
+    el("p", {}, describePassword(u)),
     u.oidc_issuer && facts([["Signs in with", `${u.oidc_issuer}, as ${u.oidc_subject}`]]),
     mayChange(u) &&
       el(
         "div",
         { class: "choices" },
-        action("Make a link", () => passwordLink(u)),
-        action("Set a password", () => setPassword(u)),
+        !u.password_refused && action("Make a link", () => passwordLink(u)),
+        !u.password_refused && action("Set a password", () => setPassword(u)),
         u.oidc_issuer && action("Unbind", unbind),
       ),
   );

@@ -106,7 +106,7 @@ func (c *comparison) likelyCause(off []*item, empty bool) string {
 
 // leaversInQuestion returns the leavers who wait, and the others who have not waited since the question arose.
 // Those who leave later do not join a pending question until they are too many themselves, over all syncs together:
-// otherwise a script could disable everybody a few at a time.
+// otherwise a script could remove everybody a few at a time.
 func (c *comparison) leaversInQuestion(classes [][]*item, tooMany func(int) bool) (off []*item, passed []uint32) {
 	pending := c.Options.Pending
 	earlier, later := make([][]*item, len(classes)), slices.Clone(pending.Passed)
@@ -132,12 +132,13 @@ func (c *comparison) leaversInQuestion(classes [][]*item, tooMany func(int) bool
 }
 
 // classifyLeavers returns the accounts that the sync disables by kind of evidence, so that a few of one kind do not
-// wait for many of another kind. It also returns how many are too many.
+// wait for many of another kind. It also returns how many are too many. Those whose entry says that they are disabled
+// are in no class: they never wait, however many they are.
 func (c *comparison) classifyLeavers() (classes [][]*item, tooMany func(int) bool) {
-	var explicit, unknown, filtered, withUnit, alone []*item
+	var displaced, unknown, filtered, withUnit, alone []*item
 	for _, it := range c.displaced {
 		if c.dir.User(it.was).Info.Active() {
-			explicit = append(explicit, it)
+			displaced = append(displaced, it)
 		}
 	}
 	active := 0
@@ -152,10 +153,8 @@ func (c *comparison) classifyLeavers() (classes [][]*item, tooMany func(int) boo
 			filtered = append(filtered, it)
 		case it.entry == nil:
 			alone = append(alone, it)
-		case it.entry.Fault != "" || c.overfull[it.entry]: // disabled as a precaution
+		case !it.entry.Off || it.entry.Fault != "": // disabled as a precaution
 			unknown = append(unknown, it)
-		default:
-			explicit = append(explicit, it)
 		}
 	}
 	// Disabling the last two enabled accounts needs a confirmation too, although two are below every threshold.
@@ -169,7 +168,7 @@ func (c *comparison) classifyLeavers() (classes [][]*item, tooMany func(int) boo
 			alone = rest
 		}
 	}
-	return [][]*item{explicit, unknown, filtered, withUnit, alone}, tooMany
+	return [][]*item{displaced, unknown, filtered, withUnit, alone}, tooMany
 }
 
 // vanishedUnits returns the units of missing accounts that are gone, or have lost several accounts and kept none.

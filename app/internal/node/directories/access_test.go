@@ -213,20 +213,6 @@ func TestImportedAccountLosesAccessWhileItsNameIsInQuestion(t *testing.T) {
 	}
 }
 
-func TestQuestionPromisesNoDisablingThatWaits(t *testing.T) {
-	b := newBank(t)
-	for i := range 6 {
-		name := fmt.Sprint("twin", i)
-		b.importAccount(name, "Somebody Else")
-		b.change(func(c *content) { disable(c.User(name, staff)) })
-	}
-	questions := fmt.Sprint(b.stopped("6 accounts would be disabled").Questions)
-	if !b.joins(b.open, "twin0") || !strings.Contains(questions, "other names") ||
-		strings.Contains(questions, "disabled meanwhile") {
-		t.Errorf("want the accounts enabled, and questions that agree with that: %s", questions)
-	}
-}
-
 func TestNewcomersWaitForAMissingDeniedGroup(t *testing.T) {
 	b := newBank(t)
 	b.change(func(c *content) {

@@ -313,7 +313,7 @@ func TestStopsAndAsks(t *testing.T) {
 	disable := func(from, to int) {
 		f.change(func(c *content) {
 			for i := from; i < to; i++ {
-				c.Entry(fmt.Sprint("u", i)).Set("userAccountControl", "514")
+				spoilState(c.Entry(fmt.Sprint("u", i)))
 			}
 		})
 	}

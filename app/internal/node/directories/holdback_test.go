@@ -19,6 +19,9 @@ const (
 
 func disable(e *ldaptest.Entry) { e.Set("userAccountControl", "514") }
 
+// spoilState makes a sync disable an account as a precaution.
+func spoilState(e *ldaptest.Entry) { e.Set("userAccountControl", "no number") }
+
 // six returns the entries u0 to u5.
 func six(c *content) (entries []*ldaptest.Entry) {
 	for i := range 6 {
@@ -92,9 +95,9 @@ func TestRemovingAccessNeverWaits(t *testing.T) {
 				c.Delete(e)
 			}
 		}, inDeals, ""},
-		{"mass disabling", "6 accounts would be disabled", func(_ bank, c *content) {
+		{"unknown states", "6 accounts would be disabled", func(_ bank, c *content) {
 			for _, e := range six(c) {
-				disable(e)
+				spoilState(e)
 			}
 		}, inDeals, ""},
 		{"emptied groups", "6 groups would lose", func(_ bank, c *content) {
@@ -174,6 +177,20 @@ func TestRemovingAccessNeverWaits(t *testing.T) {
 				t.Errorf("the confirmed change is not applied: %v", b.Problem())
 			}
 		})
+	}
+}
+
+func TestExplicitDisablingNeverWaits(t *testing.T) {
+	b := newBank(t)
+	b.change(func(c *content) {
+		for _, e := range six(c) {
+			disable(e)
+		}
+		c.Entry("Outside").Leave(c.Entry("contractor"))
+	})
+	run := b.stopped("no longer be in it")
+	if len(run.Questions) != 1 || run.Meanwhile.Disabled != 6 || b.joins(b.deals, "u0") {
+		t.Errorf("%+v, %+v", run, run.Meanwhile)
 	}
 }
 

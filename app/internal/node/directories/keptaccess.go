@@ -131,7 +131,8 @@ func keptAccess(state *chat.State, name string, list *dirimport.Listing, homes *
 		if !ok || entry.Off || user.Info.Origin.Directory != name || !user.Info.Active() {
 			continue
 		}
-		hasCredential := hasToken[user.URI] || !directory.NoSecret(&user.Secret)
+		hasCredential := hasToken[user.URI] ||
+			!directory.NoSecret(&user.Secret) && state.CheckOwnPassword(user.URI) == nil
 		usedDirectoryPassword := false
 		for in := range state.SignIns(user.URI) {
 			if in.Expired(now) || in.Door == event.DoorProvider || in.NeedsProvider { // the provider ends these

@@ -80,9 +80,7 @@ func TestAccessFollowsTheUsersOwnForest(t *testing.T) {
 		f.admits(office, "ann ben cat "+want)
 	}
 
-	setAtHome("userAccountControl", "514", guests...)
-	f.refused("4 accounts would be disabled")
-	setAtHome("userAccountControl", "512", "eve", "fay", "gus")
+	setAtHome("userAccountControl", "514", "dan")
 	setAtHome("msRTCSIP-UserEnabled", "FALSE", "eve")
 	syncAdmits("eve fay gus")
 

@@ -18,7 +18,7 @@ func TestWaitingSyncOutlastsItsLeader(t *testing.T) {
 	leave := func(name string) {
 		t.Helper()
 		b.warns(question)
-		b.change(func(c *content) { disable(c.Entry(name)) })
+		b.change(func(c *content) { spoilState(c.Entry(name)) })
 		b.stopped(question)
 		if b.joins(b.open, name) {
 			t.Errorf("%s has left later, and waits", name)
@@ -27,7 +27,7 @@ func TestWaitingSyncOutlastsItsLeader(t *testing.T) {
 	b.Load(data)
 	b.change(func(c *content) {
 		for _, e := range six(c) {
-			disable(e)
+			spoilState(e)
 		}
 	})
 	b.stopped(question)

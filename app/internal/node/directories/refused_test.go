@@ -58,7 +58,7 @@ func TestRefusedSyncMakesNoMassDisabling(t *testing.T) {
 	b.change(func(c *content) {
 		nestTooDeeply(c)
 		for _, entry := range six(c) {
-			disable(entry)
+			spoilState(entry)
 		}
 	})
 	b.refused("6 of the leavers will stay enabled")

@@ -214,12 +214,12 @@ func TestDisablingBitByBitJoinsTheQuestion(t *testing.T) {
 	b := newBank(t)
 	b.change(func(c *content) {
 		for _, e := range six(c) {
-			disable(e)
+			spoilState(e)
 		}
 	})
 	b.stopped("6 accounts would be disabled")
 	for i, name := range []string{"ann", "ben", "cat", "locked", "deleted", "quitter"} {
-		b.change(func(c *content) { disable(c.Entry(name)) })
+		b.change(func(c *content) { spoilState(c.Entry(name)) })
 		if b.stopped("accounts would be disabled"); b.joins(b.open, name) != (i >= 4) {
 			t.Errorf("leaver %d is in: %t", i+1, b.joins(b.open, name))
 		}

@@ -39,9 +39,15 @@ func (s *State) TokenOutlastedBan(user event.Principal, endpoint event.Endpoint)
 }
 
 // CheckTokenIssuer refuses a bot's token for all rooms while the administrator who got it is on a side of an
-// information barrier. Other sign-ins pass.
+// information barrier. Whoever has set a bot's password counts as the issuer of the tokens that were requested with it.
+// Other sign-ins pass.
 func (s *State) CheckTokenIssuer(in *SignedIn) error {
-	if in.IssuedBy == "" || in.OnlyPosts() || s.Sides == nil || !s.issuerIsOnASide(in) {
+	switch {
+	case s.Sides == nil || in.Door != event.DoorBot || in.OnlyPosts():
+		return nil
+	case in.IssuedBy == "" && s.IsDeclaredBot(in.User):
+		return s.checkBotPassword(in.User)
+	case in.IssuedBy == "" || !s.issuerIsOnASide(in.IssuedBy, in.Since):
 		return nil
 	}
 	return refusal.Refuse(refusal.CodeForbidden,
@@ -50,9 +56,9 @@ func (s *State) CheckTokenIssuer(in *SignedIn) error {
 }
 
 // issuerIsOnASide follows renames. A removed account keeps its last sides, or its removal would revive the token.
-func (s *State) issuerIsOnASide(in *SignedIn) bool {
-	owner, hadAccount := s.PeopleTable.At(in.IssuedBy, in.Since)
-	if !hadAccount {
+func (s *State) issuerIsOnASide(address event.Principal, issued event.Time) bool {
+	owner, hadAccount := s.PeopleTable.At(address, issued)
+	if !hadAccount || s.Sides == nil {
 		return false
 	}
 	issuer := s.PeopleTable.Name(owner.ID)

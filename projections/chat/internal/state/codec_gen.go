@@ -308,6 +308,12 @@ func (m *nodeSettings) code(c *wire.Coder) {
 	wire.Subs(c, 2, &m.values, (*settingValue).code)
 }
 
+func (m *passwordSetter) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.user)
+	wire.Str(c, 2, &m.by)
+	wire.Int(c, 3, &m.at)
+}
+
 func (m *personMark) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 }

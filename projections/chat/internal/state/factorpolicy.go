@@ -41,7 +41,7 @@ func (s *State) NeedsFactorToChat(user event.Principal) bool {
 func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
 	switch in.Door {
 	case event.DoorBot:
-		return s.BelongsToProgram(in.User) || s.HasFactor(in.User)
+		return s.belongsToProgram(in.User) || s.HasFactor(in.User)
 	case event.DoorDevice:
 		return !s.devicesNeedFactorOfProvider(in.User) || in.NeedsProvider && s.HasFactor(in.User)
 	default:
@@ -58,10 +58,4 @@ func (s *State) devicesNeedFactorOfProvider(user event.Principal) bool {
 // PasswordSuffices reports whether the pool lets an account's password alone admit a program.
 func (s *State) PasswordSuffices(user event.Principal) bool {
 	return !s.EverybodyNeedsFactor() || s.IsDeclaredBot(user)
-}
-
-// IsDeclaredBot reports whether an administrator has said that an account belongs to a program. Having a token is not
-// enough to exempt a password, because people have tokens too.
-func (s *State) IsDeclaredBot(user event.Principal) bool {
-	return s.BelongsToProgram(user) && s.Dir.User(user).Info.Bot
 }

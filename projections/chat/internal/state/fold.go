@@ -58,6 +58,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
 	s.foldPersonMarks(&e, save)
+	s.foldPasswordSetters(&e, save)
 	s.WithNotes().Fold(e.Event, e.By, e.At, &notes, save)
 	s.listChangedAccounts(&e)
 	if awaited {

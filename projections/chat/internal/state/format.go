@@ -62,6 +62,13 @@ func (s *State) Uses(format string) bool {
 	return s.Head.Format == format || s.Head.Format != "" && semver.Compare(s.Head.Format, format) > 0
 }
 
+// InNewestFormat returns a view of the state that answers by the rules of the newest format. It is only for reading.
+func (s *State) InNewestFormat() *State {
+	view := *s
+	view.Head.Format = event.NewestFormat
+	return &view
+}
+
 // SaltsEvents reports whether new events are salted. Those of a pool of 0.1 or 0.2 are not.
 func (s *State) SaltsEvents() bool { return s.Uses(event.Format03) }
 

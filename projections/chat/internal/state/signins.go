@@ -58,7 +58,7 @@ func (x *SignedIn) ByFrontEnd() bool { return strings.HasPrefix(x.Scheme, "asser
 
 // CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
 func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
-	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckBotToken(in) == nil &&
+	return !in.Expired(now) && !s.AwaitsFactor(in) && s.CheckSignIn(in, now) == nil &&
 		s.CheckGuestDate(in.User, now) == nil
 }
 

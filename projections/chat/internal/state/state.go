@@ -57,6 +57,8 @@ type State struct {
 
 	lastingExpiries table.Keyed[event.RoomID, lastingExpiry]
 
+	passwordSetters table.Unordered[event.Principal, passwordSetter]
+
 	Personal   personal.Book // preferences and contact lists
 	Profiles   personal.Profiles
 	Enrolments table.Keyed[event.Principal, Enrolment]
@@ -175,6 +177,8 @@ func NewState() *State {
 		claimNotes:  table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
 		personMarks: table.NewUnordered(rowPersonMark, (*personMark).key, (*personMark).code),
 
+		passwordSetters: table.NewUnordered(rowPasswordSetter, (*passwordSetter).key, (*passwordSetter).code),
+
 		owedInvitations: table.NewKeyed(rowOwedInvitation, skipScheme, (*OwedInvitation).key, (*OwedInvitation).code),
 		mailRecords:     table.NewKeyed(rowMailRecord, skipScheme, (*MailRecord).key, (*MailRecord).code),
 
@@ -264,7 +268,7 @@ func (s *State) CopyTo(c *State) {
 	c.endings = table.Copy(s.endings)
 	c.Bindings = table.Copy(s.Bindings)
 	c.claimNotes = table.Copy(s.claimNotes)
-	c.personMarks = table.Copy(s.personMarks)
+	c.personMarks, c.passwordSetters = table.Copy(s.personMarks), table.Copy(s.passwordSetters)
 	c.Personal = s.Personal.Copy()
 	c.Profiles = s.Profiles.Copy()
 	c.BindingsBySubject = table.Copy(s.BindingsBySubject)

@@ -103,6 +103,8 @@ const (
 	rowMonitoringNotice byte = 83
 	rowAcceptance       byte = 84
 
+	rowPasswordSetter byte = 73
+
 	rowForward  byte = 63
 	rowOriginal byte = 64
 
@@ -163,7 +165,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowNodeSettings] = s.nodeSettings
 	all[rowClaimNote] = s.claimNotes
 	all[rowMonitoringNotice], all[rowAcceptance] = s.monitoringNotice, s.acceptances
-	all[rowPersonMark] = s.personMarks
+	all[rowPersonMark], all[rowPasswordSetter] = s.personMarks, s.passwordSetters
 	all[rowSource] = s.SourceTable
 	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
 	all[rowInvitation], all[rowInbox] = s.Box.Rows()

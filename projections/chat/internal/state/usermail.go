@@ -83,7 +83,7 @@ func (s *State) InvitationObstacle(owed *OwedInvitation, now event.Time) event.I
 		return ""
 	case s.Reg.Admin(owed.User) != 0: // its link may need an approval, or another role than the inviter's
 		return event.InvitationRoleGiven
-	case s.CheckWithoutProvider(owed.User, event.DoorLink) != nil:
+	case s.CheckCredential(owed.User, CredentialOwnPassword, event.DoorLink, now) != nil:
 		return event.InvitationSignInChanged
 	}
 	return ""

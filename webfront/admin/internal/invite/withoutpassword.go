@@ -33,7 +33,7 @@ func (q *request) findWithoutPassword(st *chat.State) {
 		case q.hasInvitation(st, user):
 			invited++
 			continue
-		case st.IsBot(user) || st.BelongsToProgram(user):
+		case st.IsBot(user):
 			person.Detail = "a program uses the account"
 		case st.AdminRoles(user) != 0:
 			person.Detail = "the account has a role; invite it by its address"

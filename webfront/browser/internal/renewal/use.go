@@ -49,7 +49,7 @@ func (r *Renewer) signOnBehind(st *chat.State, credential *chat.SignedIn, now ev
 	switch {
 	case credential.Door == event.DoorProvider:
 		in, _ = st.SignIn(credential.User, credential.SignIn)
-	case credential.NeedsProvider || r.Provider.GroupsClaim() != "" || st.SingleSignOnOnly():
+	case credential.NeedsProvider || r.Provider.GroupsClaim() != "" || st.DependsOnProvider(credential.User):
 		in, _ = st.LatestSingleSignOn(credential.User, now)
 	}
 	return in, in.Renewal.Lease != 0 && !in.Expired(now)

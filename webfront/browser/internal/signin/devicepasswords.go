@@ -45,7 +45,7 @@ func (s *Service) IssueDevicePassword(c *FactorRequest) error {
 	issued := DevicePassword{
 		ID:            chat.SignInIDOf(binary.BigEndian.Uint64(number[:])),
 		Password:      strings.ToLower(rand.Text()[:devicePasswordLength]),
-		NeedsProvider: c.SignedIn.Door == event.DoorProvider,
+		NeedsProvider: c.SignedIn.Door == event.DoorProvider || st.DependsOnProvider(user),
 	}
 	secret, err := s.newSecret(st, user, issued.Password)
 	if err != nil {

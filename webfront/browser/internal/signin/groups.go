@@ -16,7 +16,7 @@ func (s *Service) groupsOfNewcomer(r *http.Request, user event.Principal, who *p
 ) (chatcmd.GroupsClaim, error) {
 	st := s.cfg.Pool.State()
 	claim := s.cfg.Provider.ClaimFor(st, user, who.Groups)
-	if claim.Present || s.cfg.Provider.GroupsClaim() == "" {
+	if claim.Present && !claim.Missing || s.cfg.Provider.GroupsClaim() == "" {
 		return claim, nil
 	}
 	s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, user, r.RemoteAddr)

@@ -30,8 +30,6 @@ const (
 )
 
 var (
-	// errWrong is the same answer whether the address or the password is wrong.
-	errWrong       = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the address or the password is wrong"}
 	errNoDirectory = &chat.Refusal{Code: chat.CodeUnavailable, Text: "the password cannot be checked, because the directory does not answer: try again later"}
 
 	errLastingRisk = &chat.Refusal{
@@ -44,6 +42,19 @@ var (
 		Text: "another node may be checking a password of this account just now: try again in a moment",
 	}
 )
+
+// refuseWrong is the same answer whether the address is wrong, the password is wrong, or the account takes no such
+// password. So it names the other ways of the pool, and not those of the account.
+func (g *guess) refuseWrong() *chat.Refusal {
+	text := "the address or the password is wrong"
+	if logins.Any(g.st) {
+		text += "; an account from the directory needs the directory's password"
+	}
+	if g.cfg.Provider != nil && g.st.Uses(event.Format08) {
+		text += "; an account that has used single sign-on must sign in that way"
+	}
+	return &chat.Refusal{Code: answer.CodeUnauthenticated, Text: text}
+}
 
 // userOf returns the user for a typed name: an address, a name without a domain, or DOMAIN\name.
 func userOf(typed, domain string) event.Principal {
@@ -189,8 +200,12 @@ func (g *guess) paused() error {
 	return chat.Refuse(answer.CodeTooMany, "too many wrong passwords: try again in %s s", seconds)
 }
 
-// ownPassword returns nil if the password is the one that the pool has for the user.
+// ownPassword returns nil if the password is the one that the pool has for the user. One that the account's authority
+// refuses is not compared, so nobody can test it.
 func (g *guess) ownPassword() error {
+	if g.st.CheckOwnPassword(g.user) != nil {
+		return logins.ErrWrong
+	}
 	account, _ := g.st.User(g.user)
 	hashes, err := g.cfg.Vault.Open(g.user, &account.Secret)
 	if err != nil {
@@ -207,7 +222,7 @@ func (g *guess) ownPassword() error {
 func (g *guess) judge(result error) error {
 	var account *ldapconn.AccountError
 	var risk *logins.LockoutRiskError
-	cause, told, counts := event.CauseWrong, errWrong, true
+	cause, told, counts := event.CauseWrong, g.refuseWrong(), true
 	switch {
 	case result == nil:
 		g.cfg.Guard.Right(g.user, g.source(), time.Now())
@@ -215,6 +230,9 @@ func (g *guess) judge(result error) error {
 	case errors.As(result, new(*chat.Refusal)):
 		return result
 	case errors.Is(result, logins.ErrWrong):
+		if g.scheme == "" && g.st.DependsOnProvider(g.user) {
+			cause = event.CauseProviderOnly
+		}
 	case errors.As(result, &account):
 		cause, told = event.CauseDirectory, chat.Refuse(chat.CodeForbidden, "the directory says that %s", account.Reason)
 	case errors.As(result, &risk) && risk.Wait == lockout.Moment:
@@ -241,7 +259,7 @@ func (g *guess) judge(result error) error {
 // still counts as wrong: otherwise the pool's password could be guessed without pauses.
 func (g *guess) hasOwnPassword() bool {
 	u, _ := g.st.User(g.user)
-	return len(u.Secret.Sealed)+len(u.Secret.HA1SHA256) > 0
+	return len(u.Secret.Sealed)+len(u.Secret.HA1SHA256) > 0 && g.st.CheckOwnPassword(g.user) == nil
 }
 
 // refuseLockoutRisk tells the user why a password was not sent to the directory, and for how long.
@@ -267,7 +285,7 @@ func (l *locks) lock(key string) (unlock func()) {
 	return func() { l.held.Delete(key); close(mine) }
 }
 
-// errOldPassword is not errWrong, whose status would tell the page that its sign-in has ended.
+// errOldPassword is not refuseWrong, whose status would tell the page that its sign-in has ended.
 var errOldPassword = &chat.Refusal{Code: chat.CodeForbidden, Text: "the current password is wrong"}
 
 // SetPassword stores the password of a user who was identified against the state st,
@@ -305,7 +323,7 @@ func (s *Service) ConfirmPassword(
 	if err == nil {
 		err = g.judge(g.ownPassword())
 	}
-	if err == error(errWrong) {
+	if refused, ok := errors.AsType[*chat.Refusal](err); ok && refused.Code == answer.CodeUnauthenticated {
 		return errOldPassword
 	}
 	return err

@@ -86,6 +86,9 @@ func (s *Service) begin(
 	if err := st.CheckOpen(user); err != nil {
 		return t, err
 	}
+	if err := s.checkAuthority(r, user, in); err != nil {
+		return t, err
+	}
 	// withFactor has waited already. If a right code waited twice, the delay would reveal it during a pause.
 	if in.Factor.Factor == "" {
 		if err := s.wait(r, admission.SignIn, 1); err != nil {
@@ -112,4 +115,23 @@ func (s *Service) begin(
 		err = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the account has just been changed: sign in again"}
 	}
 	return t, err
+}
+
+// checkAuthority refuses and records a credential that is right, but that the account's authority does not allow. It
+// first has the provider asked about a dormant single sign-on.
+func (s *Service) checkAuthority(r *http.Request, user event.Principal, in *chat.SignIn) error {
+	if in.Door == event.DoorProvider {
+		return nil
+	}
+	if s.cfg.Pool.State().DependsOnProvider(user) {
+		credential := chat.SignedIn{User: user, SignedIn: event.SignedIn{Door: in.Door}}
+		if err := s.cfg.CheckSignOn(r.Context(), &credential); err != nil {
+			return err
+		}
+	}
+	err := s.cfg.Pool.State().CheckCredential(user, chat.SignInCredential(in.Scheme), in.Door, s.Now())
+	if err != nil {
+		s.cfg.SignIns.Refused(in.Door, event.CauseSuspended, user, r.RemoteAddr)
+	}
+	return err
 }

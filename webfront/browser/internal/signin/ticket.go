@@ -1,7 +1,6 @@
 package signin
 
 import (
-	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
@@ -40,7 +39,7 @@ func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
 // SignInAt is SignIn at a time.
 func (t *Ticket) SignInAt(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := t.find(st, now)
-	return in, ok && st.ProviderAllows(&in, now) && st.CheckBotToken(&in) == nil
+	return in, ok && st.CheckSignIn(&in, now) == nil
 }
 
 // find is SignInAt, but also returns a sign-in that waits for the provider, or a token that is suspended.
@@ -107,8 +106,7 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 	}
 	st := s.cfg.Pool.State()
 	in, ok := t.find(st, s.Now())
-	needsProvider := in.Door == event.DoorPage && st.SingleSignOnOnly() && !st.IsGuest(in.User)
-	if !ok || (in.Door == event.DoorLink) != link || needsProvider {
+	if !ok || (in.Door == event.DoorLink) != link || isRefusedForGood(st, &in) {
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	if err := s.cfg.CheckSignOn(ctx, &in); err != nil {
@@ -116,14 +114,23 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 	}
 	st = s.cfg.Pool.State()
 	if in, ok = t.SignInAt(st, s.Now()); !ok {
-		suspension := cmp.Or(st.CheckBotToken(&in), st.CheckSuspension(in.User, s.Now()))
-		if suspension != nil && in.Door == event.DoorBot {
+		if suspension := st.CheckSignIn(&in, s.Now()); suspension != nil && in.Door == event.DoorBot {
 			return t, chat.SignedIn{}, errors.Join(suspension, ErrSuspended)
 		}
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	t.User = in.User
 	return t, in, st.CheckOpen(in.User)
+}
+
+// isRefusedForGood reports whether no answer of the provider would make a cookie work. Its use must not keep a single
+// sign-on alive.
+func isRefusedForGood(st *chat.State, in *chat.SignedIn) bool {
+	if in.Door != event.DoorPage {
+		return false
+	}
+	byOwnPassword := chat.SignInCredential(in.Scheme) == chat.CredentialOwnPassword
+	return st.CheckWithoutProvider(in.User, in.Door) != nil || byOwnPassword && st.CheckOwnPassword(in.User) != nil
 }
 
 // Now returns the time by which sign-ins begin and end: that of the pool, so that one wrong clock changes neither.

@@ -55,7 +55,7 @@ function openDoNotDisturb({ state }) {
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
 const passwordItems = (chat) =>
-  chat.offer.provider_only && !chat.state.me.guest
+  chat.state.me.single_sign_on || (chat.offer.provider_only && !chat.state.me.guest)
     ? []
     : [{ name: say("Change password"), icon: "key", run: () => withForms((forms) => forms.changePassword(chat)) }];
 

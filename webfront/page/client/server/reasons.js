@@ -58,6 +58,10 @@ const known = () => {
     "nobody has this name": say("Nobody has this name."),
     "sign in first": say("You have been signed out."),
     "the address or the password is wrong": say("The address or the password is wrong."),
+    "an account from the directory needs the directory's password":
+      say("An account from the directory needs the directory's password."),
+    "an account that has used single sign-on must sign in that way":
+      say("If you have used single sign-on before, sign in that way."),
     "the directory says that the account is locked": say("Your account is locked. Try again later, or ask an administrator."),
     "the directory says that the password has expired": change,
     "the directory says that the password must be changed first": change,
@@ -110,6 +114,7 @@ export function reason({ code = "", rule = "", detail = "", cause = "", subject 
   }
   const all = known();
   const text = withoutRules(detail);
-  const translated = all[text] ?? all[rule] ?? all[code];
+  const clauses = text.split("; ").map((clause) => all[clause]);
+  const translated = all[text] ?? (clauses.every(Boolean) ? clauses.join(" ") : (all[rule] ?? all[code]));
   return translated ?? text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/u.test(text) ? "" : ".");
 }

@@ -70,7 +70,7 @@ function providerLink({ provider = "", public_url = "" }) {
 }
 
 /**
- * @param {import("./signin.js").Offer} offer @param {{address: string, guest?: boolean}} me @param {string} why
+ * @param {import("./signin.js").Offer} offer @param {{address: string, guest?: boolean, single_sign_on?: boolean}} me @param {string} why
  * @returns {Promise<boolean>}
  */
 function askForCredentials(offer, me, why) {
@@ -118,7 +118,7 @@ function askForCredentials(offer, me, why) {
     }
     await follow().catch(report);
   };
-  const providerOnly = offer.provider_only && !me.guest;
+  const providerOnly = me.single_sign_on || (offer.provider_only && !me.guest);
   const provider = offer.provider && !me.guest ? providerLink(offer) : null;
   provider?.addEventListener("click", () => {
     watching ||= setInterval(() => follow().catch(report), 1000);

@@ -23,6 +23,8 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		return v.User, false
 	case *event.SignedOut:
 		return v.User, false
+	case *event.AccountBound: // see State.CheckCredential
+		return v.User, false
 	case *event.FactorsReset: // see State.AwaitsFactor
 		return v.User, false
 	case *event.FactorAdded: // see State.NeedsDevicePassword
@@ -42,7 +44,8 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		}
 		return "", true
 	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced, *event.NodeLost, *event.NodeStarted,
-		*event.DeviceRuleSet, *event.FactorRuleSet, *event.NodeSettingsChanged, *event.FormatRaised:
+		*event.DeviceRuleSet, *event.FactorRuleSet, *event.NodeSettingsChanged, *event.DirectorySet,
+		*event.FormatRaised:
 		return "", true
 	}
 	return "", false

@@ -36,12 +36,31 @@ func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
 	if err := next.FoldDrafts(events, d.Env.At); err != nil {
 		return err
 	}
-	if len(next.Administrators(configured, d.Env.At)) > 0 {
-		return nil
+	if left := next.Administrators(configured, d.Env.At); len(left) > 0 {
+		return d.upgradeKeepsAWayIn(next, left, configured)
 	}
 	const text = "nothing was changed: %s is the last administrator, and nobody could administer the pool " +
 		"afterwards. Make another one first, with `parley admin set ADDRESS --roles-add administrator`"
 	return refusal.Refuse(refusal.CodeConflict, text, before[0]).Breaks(RuleLastAdministrator, before[0])
+}
+
+// upgradeKeepsAWayIn refuses to finish the upgrade to format 0.8 if all administrators would then need a single
+// sign-on, and none has one that shows that the provider admits them.
+func (d Decider) upgradeKeepsAWayIn(after *state.State, administrators, configured []event.Principal) error {
+	if d.State.Uses(event.Format08) || !after.Uses(event.Format08) {
+		return nil
+	}
+	hasWayIn := func(administrator event.Principal) bool {
+		return slices.Contains(configured, administrator) ||
+			after.CheckCredential(administrator, state.CredentialAdminToken, event.DoorAdmin, d.Env.At) == nil
+	}
+	if slices.ContainsFunc(administrators, hasWayIn) {
+		return nil
+	}
+	const text = "cannot finish the upgrade: every administrator would then need a single sign-on, and none has one. " +
+		"Let %s sign in to the web client that way first, or run `parley user unbind %[1]s`"
+	return refusal.Refuse(refusal.CodeConflict, text, administrators[0].Address()).
+		Breaks(RuleLastAdministrator, administrators[0])
 }
 
 // claimKeepsAnAdministrator refuses a groups claim by which a policy forbids chat to the last administrator. Leaving
@@ -61,7 +80,7 @@ func (d Decider) claimKeepsAnAdministrator(before, after *state.State, user even
 func mayEndAdministrator(draft event.Draft) bool {
 	switch draft.Event.(type) {
 	case *event.AdminChanged, *event.TokenRevoked, *event.PolicySet, *event.PolicyRemoved, *event.PolicyGranted,
-		*event.PoolPlaced:
+		*event.PoolPlaced, *event.FormatRaised:
 		return true
 	case *event.UserCreated, *event.GroupCreated, *event.UnitCreated:
 		return false

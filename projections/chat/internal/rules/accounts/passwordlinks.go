@@ -33,7 +33,7 @@ func (d Decider) IssuePasswordLink(c *IssuePasswordLink) (rules.Decision, error)
 }
 
 func (d Decider) checkPasswordLink(c *IssuePasswordLink) error {
-	if err := d.State.CheckWithoutProvider(c.User, event.DoorLink); err != nil {
+	if err := d.State.CheckCredential(c.User, state.CredentialOwnPassword, event.DoorLink, d.Env.At); err != nil {
 		return err
 	}
 	u := d.State.Dir.User(c.User)

@@ -131,7 +131,7 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 		}
 	}
 	if c.Door == event.DoorPage || c.Door == event.DoorBot { // the SIP front ends its own sign-ins
-		if err := d.State.CheckWithoutProvider(d.By, c.Door); err != nil {
+		if err := d.State.CheckCredential(d.By, state.SignInCredential(c.Scheme), c.Door, d.Env.At); err != nil {
 			return rules.Decision{}, err
 		}
 	}

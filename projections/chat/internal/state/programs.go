@@ -2,15 +2,17 @@ package state
 
 import "parley/log/event"
 
-// BelongsToProgram reports whether an account is that of a bot or an incoming webhook, whose tokens the sign-in policy
-// leaves alone. An ordinary account counts too, if it has a token and nothing has shown that a person uses it.
-func (s *State) BelongsToProgram(user event.Principal) bool {
+// IsDeclaredBot reports whether an administrator has said that an account belongs to a program.
+func (s *State) IsDeclaredBot(user event.Principal) bool {
 	account := s.Dir.User(user)
-	if account == nil || s.Bindings.Get(user) != nil {
-		return false
-	}
-	if account.Info.Bot {
-		return true
+	return account != nil && account.Info.Bot && s.Bindings.Get(user) == nil
+}
+
+// belongsToProgram reports whether the sign-in policies leave the tokens of an account alone. Before format 0.8, an
+// ordinary account counts too, if it has a token and nothing has shown that a person uses it.
+func (s *State) belongsToProgram(user event.Principal) bool {
+	if isBot := s.IsDeclaredBot(user); isBot || s.Uses(event.Format08) {
+		return isBot
 	}
 	if s.personMarks.Get(user) != nil || s.SignOfPerson(user, 0) != "" {
 		return false
@@ -42,6 +44,7 @@ func (s *State) SignOfPerson(user event.Principal, now event.Time) string {
 }
 
 // personMark says that an account has had a SignOfPerson. Otherwise signing out would revive a suspended token.
+// Only formats 0.6 and 0.7 have these marks.
 //
 //wiregen:method code
 type personMark struct {
@@ -55,6 +58,9 @@ func (s *State) foldPersonMarks(e *event.Envelope, save Saver) {
 	switch v := e.Event.(type) {
 	case *event.FormatRaised:
 		for account := range s.Users() {
+			if s.Uses(event.Format08) {
+				s.personMarks.Remove(save, account.URI)
+			}
 			s.markIfPerson(account.URI, save)
 		}
 	case *event.SignedIn:
@@ -75,7 +81,7 @@ func (s *State) foldPersonMarks(e *event.Envelope, save Saver) {
 }
 
 func (s *State) markIfPerson(user event.Principal, save Saver) {
-	if !s.Uses(event.Format06) || s.personMarks.Get(user) != nil {
+	if !s.Uses(event.Format06) || s.Uses(event.Format08) || s.personMarks.Get(user) != nil {
 		return
 	}
 	if account := s.Dir.User(user); account != nil && s.SignOfPerson(user, 0) != "" {
