@@ -35,6 +35,9 @@ func TestEveryWayIn(t *testing.T) {
 			f.check("while away", stays)
 			for _, l := range f.leavers {
 				way.comeBack(l)
+				if l.authority&(byProvider|byBoth) != 0 { // her other credentials need a single sign-on
+					l.signIn()
+				}
 			}
 			f.check("when back", suspended, stays)
 		})
@@ -212,10 +215,8 @@ func (f *firm) disableAtProvider() {
 	}
 }
 
-// enableAtProvider leaves the person signed in, as her tokens and device passwords require.
 func (l *leaver) enableAtProvider() {
 	l.provider.Change(func(b *oidcmock.Behaviour) { delete(b.Disabled, l.name) })
-	l.signIn()
 }
 
 // sync changes the directory, and returns the report of the sync that follows.

@@ -67,7 +67,7 @@ func everyWayIn() []credential {
 	staffSession := fates{ends, ends, ends, ends, notForGuests, ends}
 	password := fates{suspended, never, never, suspended, suspended, suspended}
 	staffPassword := fates{suspended, never, never, suspended, notForGuests, suspended}
-	companyLogin := fates{suspended, never, suspended, suspended, notForGuests, suspended}
+	companyLogin := fates{suspended, suspended, suspended, suspended, notForGuests, suspended}
 	staffSecret := fates{ends, suspended, ends, ends, notForGuests, ends}
 	botToken := fates{ends, suspended, ends, suspended, notForGuests, ends}
 
@@ -98,16 +98,16 @@ func everyWayIn() []credential {
 		name: "parley's password by NTLM", owners: local, fates: staffPassword, obtain: overSIP(byNTLM),
 		kinds: []string{"SIP ntlm"},
 	}, {
-		name: "directory password in the browser", owners: byDirectory, fates: companyLogin,
+		name: "directory password in the browser", owners: byDirectory | byBoth, fates: companyLogin,
 		obtain: inBrowser(directoryPassword),
 	}, {
-		name: "directory password for a token", owners: byDirectory, fates: companyLogin,
+		name: "directory password for a token", owners: byDirectory | byBoth, fates: companyLogin,
 		obtain: forToken(directoryPassword),
 	}, {
-		name: "Kerberos in the browser", owners: local | byDirectory, fates: companyLogin,
+		name: "Kerberos in the browser", owners: staff, fates: companyLogin,
 		obtain: (*leaver).kerberosInBrowser, kinds: []string{"POST /chat/v1/session/kerberos"},
 	}, {
-		name: "Kerberos over SIP", owners: local | byDirectory, fates: companyLogin, obtain: overSIP(byKerberos),
+		name: "Kerberos over SIP", owners: staff, fates: companyLogin, obtain: overSIP(byKerberos),
 		kinds: []string{"SIP kerberos"},
 	}, {
 		name: "a front end's assertion", owners: staff, obtain: overSIP(byFrontEnd),
@@ -119,8 +119,8 @@ func everyWayIn() []credential {
 		name: "SIP connection with a device password", owners: staff, fates: staffSession, lingers: true,
 		obtain: sipConnection(byDevicePassword), kinds: []string{"DoorSIP"},
 	}, {
-		name: "SIP connection with Kerberos", owners: local | byDirectory, lingers: true,
-		fates: fates{ends, never, ends, ends, notForGuests, ends}, obtain: sipConnection(byKerberos),
+		name: "SIP connection with Kerberos", owners: staff, lingers: true,
+		fates: staffSession, obtain: sipConnection(byKerberos),
 	}, {
 		name: "SIP connection with parley's password", owners: local, isEarly: true, lingers: true,
 		fates: fates{ends, never, never, ends, notForGuests, ends}, obtain: sipConnection(byDigest),
