@@ -215,6 +215,9 @@ components:
         approval:
           format: int64
           type: integer
+        deferred:
+          description: deletion is paused, so nothing is erased yet
+          type: boolean
         erasure:
           allOf:
             - $ref: '#/components/schemas/UserErased'
@@ -317,6 +320,9 @@ components:
           description: new message ids are above it
           format: int64
           type: integer
+        key:
+          description: 'passphrase or recipients: what GET /backup encrypts for; empty: nothing'
+          type: string
         restore:
           description: the timeline that the last restore began
           format: int64
@@ -1243,6 +1249,17 @@ components:
           description: 'why posts are blocked now, at least in some rooms; empty: they are not'
           type: string
       type: object
+    CategoryArchives:
+      properties:
+        categories:
+          description: their number
+          format: int64
+          type: integer
+        feeds:
+          items:
+            type: string
+          type: array
+      type: object
     CategoryChange:
       properties:
         allowed_members:
@@ -1328,6 +1345,16 @@ components:
           type: string
         verdict:
           description: no-issue, false-positive or violation
+          type: string
+      type: object
+    ComparedCopy:
+      properties:
+        path:
+          type: string
+        problem:
+          type: string
+        until:
+          description: 'time of its last event before any gap; empty: it could not be compared'
           type: string
       type: object
     Comparison:
@@ -1509,6 +1536,10 @@ components:
           description: messages that a client gets at a join, 1 to 500
           format: int64
           type: integer
+        default_keep_at_least_days:
+          description: minimum retention of new categories
+          format: int64
+          type: integer
         effective:
           description: 'it applies to the pool: the most specific scope wins as a whole'
           type: boolean
@@ -1548,6 +1579,10 @@ components:
       properties:
         default_chat_history:
           description: 1 to 500, default 30
+          format: int64
+          type: integer
+        default_keep_at_least_days:
+          description: 'of new categories; only global; 0: none'
           format: int64
           type: integer
         file_quota:
@@ -2134,6 +2169,11 @@ components:
         rows:
           format: int64
           type: integer
+        tokens:
+          description: 'for people: the tokens that outlast the access of their issuers'
+          items:
+            type: string
+          type: array
         unconfirmed:
           description: nodes that have not applied it yet, and why
           type: string
@@ -2281,6 +2321,11 @@ components:
         stopped:
           description: it waits for a confirmation; the counts are those of the whole sync
           type: boolean
+        tokens:
+          description: 'for people: the tokens that outlast the access of their issuers'
+          items:
+            type: string
+          type: array
         unavailable_servers:
           description: each with the cause
           items:
@@ -2585,11 +2630,6 @@ components:
         required:
           description: accounts with a role need a second factor to use the console
           type: boolean
-        undeclared_bots:
-          description: ordinary accounts that count as bots
-          items:
-            type: string
-          type: array
       type: object
     FactorsReset:
       properties:
@@ -2680,6 +2720,9 @@ components:
           description: files and proofs gone before their hold
           format: int64
           type: integer
+        off_data_disk:
+          description: its owner delivers to another disk or machine
+          type: boolean
         offset:
           description: of the last receipt
           format: int64
@@ -2989,6 +3032,9 @@ components:
           description: files and proofs gone before their hold
           format: int64
           type: integer
+        off_data_disk:
+          description: its owner delivers to another disk or machine
+          type: boolean
         offset:
           description: of the last receipt
           format: int64
@@ -4125,6 +4171,75 @@ components:
         user:
           type: string
       type: object
+    LostChange:
+      properties:
+        at:
+          type: string
+        request:
+          allOf:
+            - $ref: '#/components/schemas/LostRequest'
+          description: the request of this API that applies it again
+        topic:
+          description: such as legal hold, leaver or erasure
+          type: string
+        what:
+          description: what is to be done, in words
+          type: string
+        why_not:
+          description: why there is no request
+          type: string
+      type: object
+    LostChanges:
+      properties:
+        changes:
+          description: lost protections and erasures, in the order in which to apply them
+          items:
+            $ref: '#/components/schemas/LostChange'
+          type: array
+        compared:
+          description: the set-aside data and the jsonl archives that were found
+          items:
+            $ref: '#/components/schemas/ComparedCopy'
+          type: array
+        known_until:
+          description: 'later changes are unknown; empty: all after the backup are'
+          type: string
+        messages:
+          description: lost messages
+          format: int64
+          type: integer
+        others:
+          description: further lost changes, such as new accounts and rooms
+          format: int64
+          type: integer
+      type: object
+    LostRequest:
+      properties:
+        body:
+          type: object
+        method:
+          type: string
+        path:
+          description: its segments, not escaped
+          items:
+            type: string
+          type: array
+        query:
+          type: string
+        random_password:
+          description: the body is a password that the caller makes up
+          type: boolean
+      type: object
+    LostWayIn:
+      properties:
+        accounts:
+          items:
+            type: string
+          type: array
+        effect:
+          description: 'for people: what finishing does, and which way stays open'
+          type: string
+      type: object
     Machine:
       properties:
         alike:
@@ -4511,6 +4626,9 @@ components:
       type: object
     MessagesRemoved:
       properties:
+        deferred:
+          description: deletion is paused, so nothing is erased yet
+          type: boolean
         messages:
           description: number of messages removed by this request; each version of a message counts
           format: int64
@@ -5072,6 +5190,10 @@ components:
           type: integer
         pool_uri:
           type: string
+        regulated:
+          allOf:
+            - $ref: '#/components/schemas/Regulated'
+          description: only if the pool has a default minimum retention
         site:
           description: 'empty: none'
           type: string
@@ -5090,6 +5212,10 @@ components:
           items:
             $ref: '#/components/schemas/DeletionPause'
           type: array
+        lost:
+          allOf:
+            - $ref: '#/components/schemas/LostChanges'
+          description: 'with what_if after a restore: what this node finds to be lost'
         needs_approval:
           description: with what_if
           type: boolean
@@ -5386,6 +5512,28 @@ components:
         user:
           type: string
       type: object
+    Regulated:
+      properties:
+        approvals_on:
+          description: four-eyes approval is on
+          type: boolean
+        archives:
+          description: one entry for all categories that have the same archive feeds
+          items:
+            $ref: '#/components/schemas/CategoryArchives'
+          type: array
+        factor_required:
+          description: roles need a second factor
+          type: boolean
+        keep_at_least_days:
+          description: the default minimum retention
+          format: int64
+          type: integer
+        shorter_categories:
+          description: how many categories have a lower minimum, or none
+          format: int64
+          type: integer
+      type: object
     Removal:
       properties:
         at:
@@ -5452,6 +5600,9 @@ components:
       type: object
     Removed:
       properties:
+        deferred:
+          description: deletion is paused, so nothing is erased yet
+          type: boolean
         note:
           description: 'of a room, for people: where copies of its texts stay'
           type: string
@@ -5590,6 +5741,11 @@ components:
         source:
           description: domain of the pool that was exported
           type: string
+        tokens:
+          description: 'for people: the tokens that outlast the access of their issuers'
+          items:
+            type: string
+          type: array
         totals:
           description: 'of a converted file: what its source has of each kind'
           items:
@@ -6389,6 +6545,12 @@ components:
       type: object
     SearchesErased:
       properties:
+        deferred:
+          description: deletion is paused, so nothing is erased yet
+          type: boolean
+        note:
+          description: 'for people: when a deferred erasure follows'
+          type: string
         offset:
           description: offset of the event that records the erasure
           format: int64
@@ -6532,6 +6694,11 @@ components:
               type: string
             type: array
           type: array
+        locked_out:
+          description: bound to a provider that the pool does not use
+          items:
+            type: string
+          type: array
         on_no_side:
           description: bound accounts on neither side of a mapped barrier
           items:
@@ -6545,11 +6712,6 @@ components:
           description: all sign-ins through a provider
           format: int64
           type: integer
-        unchecked_groups:
-          description: signed in, but not through the provider
-          items:
-            type: string
-          type: array
         unmatched_values:
           description: of groups claims; the most frequent first
           items:
@@ -6559,21 +6721,6 @@ components:
           description: sign-ins for which the pool has no refresh token
           format: int64
           type: integer
-        with_bot_token:
-          description: the same with a token for a bot or a webhook
-          items:
-            type: string
-          type: array
-        with_password:
-          description: enabled bound accounts that also have a local password
-          items:
-            type: string
-          type: array
-        with_token:
-          description: enabled bound accounts that have a token for this API
-          items:
-            type: string
-          type: array
       type: object
     SingleSignOnOnly:
       properties:
@@ -6597,11 +6744,6 @@ components:
           type: array
         unbound:
           description: enabled people who have never used single sign-on
-          items:
-            type: string
-          type: array
-        undeclared:
-          description: accounts that are only presumed to be those of programs
           items:
             type: string
           type: array
@@ -7105,6 +7247,11 @@ components:
           items:
             type: string
           type: array
+        lost_ways_in:
+          description: what finishing closes; needs the right user.read
+          items:
+            $ref: '#/components/schemas/LostWayIn'
+          type: array
         newest_format:
           description: format that the version of the answering node can write
           type: string
@@ -7216,6 +7363,9 @@ components:
         oidc_subject:
           description: that user
           type: string
+        password_refused:
+          description: single sign-on or a directory replaces the password
+          type: boolean
         password_set:
           type: boolean
         policy:
@@ -8508,14 +8658,13 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: The committed log for a backup, in pieces (/help/operate/backup)
+      summary: The committed log for a backup, in pieces; encrypted if the pool has a backup key (/help/operate/backup)
       tags:
         - Backup
       x-recorded: true
       x-right: backup.run
       x-roles:
         - administrator
-        - auditor
   /backup/last:
     get:
       operationId: getBackupLast
@@ -8545,7 +8694,6 @@ paths:
       x-right: backup.run
       x-roles:
         - administrator
-        - auditor
   /backup/now:
     post:
       operationId: postBackupNow
@@ -10717,6 +10865,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - description: confirm the losses that the problem needs_force lists
           in: query
           name: force
@@ -10764,6 +10917,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - description: confirm the losses that the problem needs_force lists
           in: query
           name: force
@@ -10829,6 +10987,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - description: confirm the losses that the problem needs_force lists
           in: query
           name: force
@@ -14693,6 +14856,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - description: confirm the losses that the problem needs_force lists
           in: query
           name: force
@@ -14742,6 +14910,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - description: confirm the losses that the problem needs_force lists
           in: query
           name: force
@@ -15204,6 +15377,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: name of the node that shall answer, as behind a load balancer
+          in: query
+          name: node
+          schema:
+            type: string
         - description: why you do this, one line of at most 1024 bytes; the log records it with the change
           in: query
           name: reason

@@ -11,9 +11,9 @@ import { say } from "../languages/words.js";
  *   reminders?: Reminder[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, title?: string, status?: string, fixed_title?: boolean, email?: string,
- *   has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, status_until?: string, room_management_url?: string, must_enrol?: boolean,
- *   must_accept_notice?: boolean, nameless?: boolean, notes?: boolean, topic_feeds?: TopicFeed[],
- *   single_sign_on?: boolean}} Me
+ *   has_role?: boolean, may_invite?: boolean, single_sign_on?: boolean, fixed_picture?: boolean, status_until?: string,
+ *   room_management_url?: string, must_enrol?: boolean, must_accept_notice?: boolean, nameless?: boolean, notes?: boolean,
+ *   topic_feeds?: TopicFeed[]}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
