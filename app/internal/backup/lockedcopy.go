@@ -89,7 +89,7 @@ func (o *Creating) checkPoolKey(kind string) error {
 // unlockCopy writes to w the content of the encrypted copy that get writes.
 func unlockCopy(key *Key, get func(io.Writer) error, w io.Writer) error {
 	in := copying(get)
-	err := decryptCopy(key, in.Reader, w)
+	err := decryptCopy(key, bufio.NewReader(untilError{in}), w)
 	stopped := errors.New("the copy is no longer read")
 	in.pipe.CloseWithError(stopped) //nolint:errcheck // it returns none
 	failed := <-in.copied
@@ -98,6 +98,18 @@ func unlockCopy(key *Key, get func(io.Writer) error, w io.Writer) error {
 		return failed
 	}
 	return err
+}
+
+// untilError ends at any error. The decryption would otherwise drop the last chunk of a copy that has failed, which may
+// have the end of the log.
+type untilError struct{ io.Reader }
+
+func (r untilError) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	if err != nil {
+		return n, io.EOF
+	}
+	return n, nil
 }
 
 func decryptCopy(key *Key, r *bufio.Reader, w io.Writer) error {

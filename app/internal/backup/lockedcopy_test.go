@@ -14,6 +14,8 @@ import (
 )
 
 func TestCopyOfAPoolWithAKeyIsEncrypted(t *testing.T) {
+	defer func(was int) { ScryptWorkFactor = was }(ScryptWorkFactor)
+	ScryptWorkFactor = 10
 	file := func(text string) string {
 		name := filepath.Join(t.TempDir(), "key")
 		if err := os.WriteFile(name, []byte(text+"\n"), 0o600); err != nil {

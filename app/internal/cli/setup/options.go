@@ -53,11 +53,11 @@ func (o *options) addTo(cmd *cobra.Command) {
 		"replace the stopped server in --dir: keep its settings, and move its keys and data into subdirectories")
 	f.StringVar(&o.nodeDir, "node-dir", "",
 		"install the node in this `DIR`, such as new/n2, which 'parley backup restore' has written")
-	f.StringVar(&o.host, "host", "", "the DNS `NAME` or IP address of this machine, which people will open")
-	f.StringVar(&o.domain, "domain", "", "the `DOMAIN` after the @ in user addresses; it cannot be changed later")
+	f.StringVar(&o.host, "host", "", "the DNS `NAME` or IP address that people will open")
+	f.StringVar(&o.domain, "domain", "", "the `DOMAIN` after the @ in user addresses; it is permanent")
 	f.StringVar(&o.admin, "admin", "", "`ADDRESS` of the first administrator, with or without the domain")
 	f.StringVar(&o.certFile, "cert", "", "`FILE` with your certificate for --host and its chain; it is copied")
-	f.StringVar(&o.keyFile, "key", "", "`FILE` with the private key of --cert, if that file does not contain it")
+	f.StringVar(&o.keyFile, "key", "", "`FILE` with the private key, if --cert does not contain it")
 	f.BoolVar(&o.acme, "acme", false, "get the certificate from Let's Encrypt, and accept its terms of service")
 	f.StringVar(&o.acmeDirectory, "acme-directory", "", "like --acme, with the directory `URL` of another ACME CA")
 	f.StringVar(&o.acmeEmail, "acme-email", "", "mail `ADDRESS` at which the ACME CA reaches you")
@@ -73,7 +73,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.BoolVar(&o.noSIP, "no-sip", false, "open no ports for SIP clients; people chat in the web client")
 	f.BoolVar(&o.plainSIP, "plain-sip", false, pooldir.PlainSIPHelp)
-	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
+	f.IntVar(&o.basePort, "base-port", 15000, "other ports are `PORT` + 10 to PORT + 14")
 }
 
 func (o *options) noteTyped(cmd *cobra.Command) {

@@ -23,8 +23,8 @@ type regulation struct {
 
 func (r *regulation) addTo(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.BoolVar(&r.on, "regulated", false, "set the minimum retention of --keep, and require a second factor for roles")
-	f.StringVar(&r.keep, "keep", "", "with --regulated: nobody can erase a message for this `PERIOD`, such as 7y")
+	f.BoolVar(&r.on, "regulated", false, "let nobody erase before --keep; roles need a second factor")
+	f.StringVar(&r.keep, "keep", "", "minimum retention `PERIOD` for --regulated, such as 7y")
 }
 
 // keepDays returns the minimum retention, or 0 without the options. It guesses nothing, because a period that is too

@@ -95,7 +95,11 @@ func (p *plan) remainingSteps() (steps []string) {
 	add("Copy %s to a safe place on another machine. Nobody can restore a backup without it.",
 		p.file(pooldir.PassphraseFile))
 	for _, dir := range p.destinations() {
-		if p.isOnDataDisk(dir) {
+		switch {
+		case !p.isOnDataDisk(dir):
+		case dir == p.archiveDir && p.keepDays > 0: // doctor cannot see a copy
+			add("Add an archive feed to a share or to WORM storage. %s is on the same disk as the data.", dir)
+		default:
 			add("Copy %s to another machine regularly. It is on the same disk as the data.", dir)
 		}
 		steps = append(steps, p.stepsToAllowWriting(dir)...)

@@ -580,7 +580,8 @@ func policies() []Verb {
 		},
 		onGet: []Option{globs("configurations whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"HISTORY", "default_chat_history"}, {"FILE-KB", "max_file_size_kb"}, {"ROSTER", "participant_update_limit"},
-			{"MESSAGE", "message_size_limit"}, {"STORY", "story_size_limit"}, {"SEARCH", "search_limit"}, {"URL", "room_management_url"}, {"APPLIES", "effective"}},
+			{"MESSAGE", "message_size_limit"}, {"STORY", "story_size_limit"}, {"SEARCH", "search_limit"},
+			{"DEFAULT-KEEP", "default_keep_at_least_days"}, {"URL", "room_management_url"}, {"APPLIES", "effective"}},
 	}.verbs()...)
 	archiving := object{word: "compliance", noun: "compliance configuration", arg: "IDENTITY", path: "/compliance", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.ComplianceRead, create: roles.ComplianceChange,
