@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/compliance/adaptertest"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/oldlog"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
@@ -238,6 +239,7 @@ func (f *randomFirm) change() {
 		f.startNode(oneOf[event.NodeID](f.random, "n1", "n2", "n2"))
 	case 11:
 		f.asNode(&chat.RecordRecovery{Recovery: event.PoolRecovered{Kept: []event.NodeID{"n1"}, Reason: "drill"}})
+		f.administer(&chatcmd.ResumePool{Seen: f.State().Offset()}) // otherwise later removals would erase nothing
 	}
 }
 

@@ -110,21 +110,13 @@ func TestSearchWordsAreErasedAfterAPause(t *testing.T) {
 }
 
 func TestApprovedRemovalDuringAPause(t *testing.T) {
-	p := newPlace(t, true)
+	p, second := twoAdmins(t)
 	p.say("alice", "secret")
-	p.issue("ann", "administrator")
-	second := as(p.issue("ben", "administrator"))
-	p.do("POST", "/approval-rule", "{}")
 	p.pauseDeletion()
-	if w := p.do("POST", "/rooms/Desk"+rm+"?reason=leak", `{"all":true,"remove":true}`); w.Code != 202 {
-		t.Fatalf("the removal needs no approval: %d %s", w.Code, w.Body)
-	}
+	asked := p.asks("POST", "/rooms/Desk"+rm+"?reason=leak", `{"all":true,"remove":true}`)
 	p.shows("secret")
-	for waiting := range p.pool.State().Approvals() {
-		path := fmt.Sprintf("/approvals/%d/approve", waiting.Number)
-		if out := want[adminapi.ApprovalEnded](p.fixture, 200, "POST", path, "{}", second...); !out.Deferred {
-			t.Errorf("the approver gets %+v", out)
-		}
+	if out := want[adminapi.ApprovalEnded](p.fixture, 200, "POST", approval(asked), "{}", second...); !out.Deferred {
+		t.Errorf("the approver gets %+v", out)
 	}
 	p.shows("-secret")
 }

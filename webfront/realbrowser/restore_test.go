@@ -352,8 +352,9 @@ func (s *restoreScene) wantCommandsToSkipGaps(messages int) {
 	s.verb(t, "message", "search", "recovered", "--case-sensitive")
 	s.verb(t, "category", "purge", "General", "--retention", "1", "--what-if")
 	s.verb(t, "message", "rm", "Lobby", "--filter", "recovered", "--remove", "--force")
-	if got := count("message", "get", "Lobby"); got != messages-7 {
-		t.Errorf("after the import and the removal, message get shows %d messages, want %d", got, messages-7)
+	// Deletion is still paused, so the removal only hides.
+	if got := strings.Count(s.verb(t, "message", "get", "Lobby", "--json"), `"hidden":true`); got != 7 {
+		t.Errorf("after the import and the removal, message get shows %d hidden messages, want 7", got)
 	}
 	s.verb(t, "room", "rm", "Lobby", "--force")
 }

@@ -48,7 +48,8 @@ func (w *world) backUpForSpare() (erased map[string]string) {
 
 func prepareRestore(w *world) { w.prepare(w.backUpForSpare()) }
 
-// prepare is a run of the timer. Only a directory of another timeline may be refused; the operator then removes it.
+// prepare is a run of the timer. Only the previous release may refuse a directory of an earlier timeline; the operator
+// then removes it.
 func (w *world) prepare(erased map[string]string) {
 	spare := w.spare
 	defer w.watchBackups()()
@@ -56,7 +57,9 @@ func (w *world) prepare(erased map[string]string) {
 		return w.pool.Exec(w.pool.OldestProgram(), "backup", "restore", spare.backup, "--prepare", spare.prepared)
 	}
 	result := run()
-	if result.Code == 1 && spare.preparedTimeline != spare.backupTimeline {
+	mayRefuse := spare.preparedTimeline > spare.backupTimeline ||
+		spare.preparedTimeline < spare.backupTimeline && w.pool.OldestProgram() != w.pool.Program
+	if result.Code == 1 && mayRefuse {
 		w.tracef("a preparation after a change of the timeline is refused: %v", result)
 		if err := os.RemoveAll(spare.prepared); err != nil {
 			w.t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/pooldir"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 
@@ -40,10 +41,13 @@ func (r *run) wrongRemoval() error {
 			return refusal
 		}
 		left := 0
-		if err := r.pool.api.Stream(r.ctx, apiclient.Get(nil, "rooms", room, "messages"), func([]byte) error {
-			left++
+		count := apiclient.Each(func(m adminapi.Message) error {
+			if !m.Hidden { // while deletion is paused, as in a restored pool, a removal only hides
+				left++
+			}
 			return nil
-		}); err != nil {
+		})
+		if err := r.pool.api.Stream(r.ctx, apiclient.Get(nil, "rooms", room, "messages"), count); err != nil {
 			return err
 		}
 		if left != wantLeft {
@@ -66,7 +70,7 @@ func (r *run) wrongRemoval() error {
 	if err := clearRoom(0); err != nil {
 		return err
 	}
-	r.note("", "without the hold, it removes all")
+	r.note("", "without the hold, it takes all away")
 	if err := r.addTo(b); err != nil {
 		return err
 	}

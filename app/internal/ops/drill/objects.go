@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -142,31 +143,33 @@ func (p *Pool) Close(ctx context.Context) error {
 // remove removes an object, or files the request if four-eyes approval needs one.
 func (p *Pool) remove(ctx context.Context, kind, name string) error {
 	request := apiclient.Request{Method: http.MethodDelete, Path: []string{kind, name}}
-	if kind == "categories" && (p.roomWaits || p.roomIsKept) { // until then nobody may use the room
-		next := "after the approval, run: parley category rm " + name
-		if p.roomIsKept {
-			next = "once its minimum retention has ended, remove the category " + name + " and its rooms"
-		}
-		p.toDo = append(p.toDo, next)
+	if kind == "categories" && p.categoryWaits != "" { // until then nobody may use the room
+		p.toDo = append(p.toDo, fmt.Sprintf(p.categoryWaits, name))
 		request.Method = http.MethodPatch
 		request.Body = objects.CategoryChange{AllowedMembers: &objects.ListChange{Set: &[]string{}}}
 	}
-	err := p.api.Do(ctx, request, nil)
+	var answered json.RawMessage
+	err := p.api.Do(ctx, request, &answered)
 	if problem, ok := errors.AsType[*adminapi.Problem](err); ok && problem.Cause == chat.CauseNeedsReason {
 		request.Query = url.Values{"reason": {"the drill is over"}}
-		err = p.api.Do(ctx, request, nil)
+		err = p.api.Do(ctx, request, &answered)
 	}
 	if problem, ok := errors.AsType[*adminapi.Problem](err); ok && problem.Code == answer.CodeWaits {
 		p.toDo = append(p.toDo, fmt.Sprintf("the removal of %s: %s", name, problem.Detail))
-		p.roomWaits = p.roomWaits || kind == "rooms"
+		if kind == "rooms" {
+			p.categoryWaits = cmp.Or(p.categoryWaits, "after the approval, run: parley category rm %s")
+		}
 		return nil
 	}
 	if problem, ok := errors.AsType[*adminapi.Problem](err); ok && problem.Rule == chat.RuleShortest {
-		p.roomIsKept = true
+		p.categoryWaits = "once its minimum retention has ended, remove the category %s and its rooms"
 		return nil
+	}
+	if removed := (adminapi.Removed{}); json.Unmarshal(answered, &removed) == nil && removed.Deferred {
+		p.categoryWaits = cmp.Or(p.categoryWaits, "after the pause of automatic deletion, run: parley category rm %s")
 	}
 	return err
 }
 
-// ToDo returns what Close has left to the administrators, because of four-eyes approval or a minimum retention.
+// ToDo returns what Close has left to the administrators, because of an approval, a minimum retention or a pause.
 func (p *Pool) ToDo() []string { return p.toDo }

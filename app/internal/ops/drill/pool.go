@@ -59,9 +59,9 @@ type Pool struct {
 	password string
 	rooms    int // how many were made
 
-	toDo       []string
-	roomWaits  bool // its removal needs an approval
-	roomIsKept bool // by the pool's default minimum retention
+	toDo []string
+	// categoryWaits is the next step if a room could not be removed yet, with a %s for its category.
+	categoryWaits string
 
 	mu   sync.Mutex
 	made [][]string // API paths of what was made for drills, oldest first
