@@ -96,7 +96,7 @@ func newSoftphone(client *siptest.Client, pushed *regexp.Regexp) *Softphone {
 
 // Type sends a text to an address, and returns the answer, or why there is none.
 func (s *Softphone) Type(to, text string) string {
-	answer := s.Do(siptest.Request{
+	answer := s.DoWithCredentials(siptest.Request{
 		Method: "MESSAGE", URI: to, Headers: []string{"Content-Type: text/plain"}, Body: []byte(text),
 	})
 	if answer == nil || answer.Status() != 200 {
