@@ -121,11 +121,11 @@ func TestRefusalInPoolWithDirectory(t *testing.T) {
 		Secret: event.Secret{Sealed: []byte{1}},
 	})
 	s.must(&chat.ChangeUser{
-		User: principal("dora"), Info: event.UserInfo{Enabled: true, Origin: event.Origin{Directory: "corp"}},
+		User: principal("carol"), Info: event.UserInfo{Enabled: true, Origin: event.Origin{Directory: "corp"}},
 	})
 	for _, ntlm := range []bool{false, true} {
-		s.wantRefused("dora", "make a device password", withPassword("a guess", ntlm))
-		s.wantAlike(withPassword("a guess", ntlm), "dora", "alice", "nobody")
+		s.wantRefused("carol", "make a device password", withPassword("a guess", ntlm))
+		s.wantAlike(withPassword("a guess", ntlm), "carol", "alice", "nobody")
 	}
 }
 
