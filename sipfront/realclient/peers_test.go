@@ -231,7 +231,7 @@ func TestPeers(t *testing.T) {
 	if !*peers {
 		t.Skip("only with -peers: make peers")
 	}
-	const password = "Viele Grüße€\U0001f511"
+	const password = "Viele-Grüße€\U0001f511" // no space: baresip would end the password there
 	p := founded(t, 2, "", filepath.Join(t.TempDir(), "pool"))
 	p.furnish(t, func(user string) string {
 		if user == "alice" {

@@ -231,7 +231,7 @@ func (c *clients) askWithoutContent() map[string]string {
 		answers["typed "+command] = c.softphone.Type(c.roomAddress(), command)
 	}
 	answers["the list of rooms"] = c.softphone.Type(chatService, "rooms")
-	answers["the read markers"] = fmt.Sprint(c.softphone.Do(siptest.Request{
+	answers["the read markers"] = fmt.Sprint(c.softphone.DoWithCredentials(siptest.Request{
 		Method: "SUBSCRIBE", URI: c.principal(),
 		Headers: []string{"Event: vnd-microsoft-roaming-self", "Supported: ms-piggyback-first-notify"},
 	}))

@@ -88,7 +88,7 @@ func (c *clients) offeredSIPMethods() (methods []string) {
 // sendSIP sends an empty request to the address of the room.
 func (c *clients) sendSIP(method string) *siptest.Message {
 	c.t.Helper()
-	answer := c.softphone.Do(siptest.Request{Method: method, URI: c.roomAddress()})
+	answer := c.softphone.DoWithCredentials(siptest.Request{Method: method, URI: c.roomAddress()})
 	if answer == nil {
 		c.t.Fatalf("%s: %v", method, c.softphone.Err())
 	}
