@@ -26,7 +26,7 @@ var guardedKinds = func() map[event.Kind]reflect.Type {
 		&event.FactorRemoved{}, &event.FactorsReset{}, &event.FactorRuleSet{}, &event.PolicySet{},
 		&event.PolicyGranted{}, &event.ContentPolicySet{}, &event.SupervisionSet{}, &event.SigningKeyRotated{},
 		&event.ApprovalsSet{}, &event.MessagesRemoved{}, &event.MessagesHidden{}, &event.MessagesPurged{},
-		&event.RoomRemoved{}, &event.ErasureOrdered{}, &event.RemovalDeferred{},
+		&event.RoomRemoved{}, &event.ErasureOrdered{}, &event.AccountBound{}, &event.RemovalDeferred{},
 	} {
 		types[e.Kind()] = reflect.TypeOf(e).Elem()
 	}
@@ -60,6 +60,7 @@ type planner struct {
 	// accounts has the addresses whose meaning the lost events have changed: the address in the pool, or "" for an
 	// account that the pool lacks.
 	accounts map[event.Principal]event.Principal
+	watched  map[event.Principal]bool // see watchedBy
 }
 
 // repeat is a change to make, with the lost event that asks for it.
@@ -73,6 +74,7 @@ type repeat struct {
 func planRepeats(s *chat.State, restore event.Offset, lost []lostEvent, later []event.Envelope,
 ) (changes []adminapi.LostChange, others int) {
 	p := &planner{s: s, restore: restore, pending: map[string]repeat{}, accounts: map[event.Principal]event.Principal{}}
+	p.watched = watchedBy(s, lost)
 	for i := range lost {
 		if p.event = &lost[i].Envelope; p.event.Event != nil {
 			p.add()
@@ -115,6 +117,8 @@ func (p *planner) add() {
 		p.accounts[v.User], p.accounts[v.To] = "", p.inPool(v.User)
 	case *event.UserChanged:
 		p.changeUser(v)
+	case *event.AccountBound: // single sign-on ends the account's own password
+		p.endPassword(p.inPool(v.User))
 	case *event.UserRemoved:
 		p.disable(p.inPool(v.User), ", whose account was removed")
 	case *event.AdminChanged:

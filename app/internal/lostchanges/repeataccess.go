@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/chat/directory"
 )
 
@@ -36,14 +37,21 @@ func (p *planner) changeUser(v *event.UserChanged) {
 	default:
 		p.forget(subject("leaver", user))
 	}
-	_, isBound := p.s.Binding(user)
-	hasOwnPassword := !directory.NoSecret(&account.Secret) && !isBound && account.Info.Origin.Directory == ""
-	if setsPassword(p.event, v) && hasOwnPassword {
-		replace := request(http.MethodPatch, nil, "users", user.Address())
-		replace.RandomPassword = true
-		what := fmt.Sprintf("make the old password of %s useless; the user then needs a password link", p.name(user))
-		p.plan(subject("password", user), topicPassword, what, replace)
+	if setsPassword(p.event, v) || v.Info.Origin.Directory != "" { // a directory ends the account's own password
+		p.endPassword(user)
 	}
+}
+
+// endPassword replaces the password of the backup with one that nobody knows.
+func (p *planner) endPassword(user event.Principal) {
+	account, exists := p.s.User(user)
+	_, isBound := p.s.Binding(user)
+	if !exists || directory.NoSecret(&account.Secret) || isBound || account.Info.Origin.Directory != "" {
+		return
+	}
+	replace := request(http.MethodPatch, nil, "users", user.Address())
+	replace.RandomPassword = true
+	p.plan(subject("password", user), topicPassword, "make the old password of "+p.name(user)+" useless", replace)
 }
 
 func (p *planner) disable(user event.Principal, remark string) {
@@ -151,21 +159,44 @@ func (p *planner) changeGroup(v *event.GroupChanged) {
 	for _, who := range v.Added {
 		who = p.inPool(who)
 		p.forget(subject("member", group, who))
-		if who != "" && !isMember(who) && p.isOnASide(group) {
-			what := fmt.Sprintf("add %s to %s, which an information barrier names", p.name(who), p.name(group))
+		if who != "" && !isMember(who) && p.isWatched(group) {
+			what := fmt.Sprintf("add %s to %s, which a barrier or a legal hold names", p.name(who), p.name(group))
 			p.planManual(subject("member", group, who), topicBarrier, what, "that also grants access")
 		}
 	}
 }
 
-func (p *planner) isOnASide(group event.Principal) bool {
-	containing := append(p.s.Directory().Containing(group), group)
-	for wall := range p.s.Walls() {
-		if slices.Contains(containing, wall.Info.A) || slices.Contains(containing, wall.Info.B) {
-			return true
+// isWatched reports whether the members of a group are on a side of an information barrier, or are custodians.
+func (p *planner) isWatched(group event.Principal) bool {
+	isNamed := func(who event.Principal) bool { return p.watched[who] }
+	return isNamed(group) || slices.ContainsFunc(p.s.Directory().Containing(group), isNamed)
+}
+
+// watchedBy returns whom the barriers and legal holds of a pool name, including the lost ones.
+func watchedBy(s *chat.State, lost []lostEvent) map[event.Principal]bool {
+	watched := map[event.Principal]bool{}
+	add := func(named ...event.Principal) {
+		for _, who := range named {
+			watched[who] = true
 		}
 	}
-	return false
+	for wall := range s.Walls() {
+		add(wall.Info.A, wall.Info.B)
+	}
+	for hold := range s.Holds().All() {
+		if !hold.Released {
+			add(hold.Info.Authors...)
+		}
+	}
+	for _, e := range lost {
+		switch v := e.Event.(type) {
+		case *event.WallSet:
+			add(v.Info.A, v.Info.B)
+		case *event.HoldSet:
+			add(v.Info.Authors...)
+		}
+	}
+	return watched
 }
 
 // shutOutOfCategory plans the entries that a category no longer allows, or now denies.

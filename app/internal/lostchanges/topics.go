@@ -10,7 +10,7 @@ import (
 var topics = map[string][]event.Kind{
 	"legal hold": {event.KindHoldSet, event.KindHoldReleased, event.KindHoldTermsSet, event.KindHoldMarksSet},
 	"leaver":     {event.KindUserRemoved},
-	"account":    {event.KindUserCreated, event.KindUserRenamed, event.KindAccountUnbound},
+	"account":    {event.KindUserCreated, event.KindUserRenamed, event.KindAccountBound, event.KindAccountUnbound},
 	"password":   {event.KindPasswordLinkIssued, event.KindInvitationOwed},
 	// The archive has no secrets, so it does not tell a new password from another change.
 	"account or password": {event.KindUserChanged},

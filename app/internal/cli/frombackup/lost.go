@@ -69,8 +69,8 @@ func DescribeLost(lost *adminapi.LostChanges) (lines []string) {
 		}
 	}
 	if lost.Others+lost.Messages > 0 {
-		add("%s and %s are lost or were repeated; `parley log lost` lists the changes",
-			plain.Count(lost.Messages, "message"), plain.Count(lost.Others, "other change"))
+		add("The audit log also lacks %s and %s; `parley log lost` lists the changes",
+			plain.Count(lost.Messages, "message"), plain.Count(lost.Others, "change"))
 	}
 	if lost.KnownUntil == "" {
 		add("NOTHING shows what was changed after the backup. Ask who has set legal holds or disabled accounts since")
