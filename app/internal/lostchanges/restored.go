@@ -8,12 +8,12 @@ import (
 	"maps"
 	"slices"
 	"sort"
-	"sync"
 	"time"
 
 	"parley/app/internal/datadir/aside"
 	"parley/app/internal/datadir/stopped"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -51,7 +51,7 @@ type lostEvent struct {
 }
 
 // comparing lets one comparison at a time lock the set-aside copies.
-var comparing sync.Mutex
+var comparing panics.PlainMutex
 
 // Compare reads what the copies and the archives have after the backup. Its time does not grow with the older history.
 // A place that cannot be read is no error, because it must not keep a pool closed; the result names it.
