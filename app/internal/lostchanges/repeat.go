@@ -139,7 +139,7 @@ func (p *planner) add() {
 func (p *planner) settle(e *event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.HoldSet:
-		if !strings.HasPrefix(string(e.By), string(event.NodePrincipal(""))) { // a restore can widen holds
+		if !isByNode(e) { // a restore can widen holds
 			p.forget(subject("hold", v.Hold))
 		}
 	case *event.UserChanged:
@@ -160,6 +160,10 @@ func (p *planner) settle(e *event.Envelope) {
 			p.forget(subject("hide", e.Room, m.MessageID))
 		}
 	}
+}
+
+func isByNode(e *event.Envelope) bool {
+	return strings.HasPrefix(string(e.By), string(event.NodePrincipal("")))
 }
 
 // subject returns a key of planner.pending.
@@ -245,8 +249,10 @@ func (p *planner) addManual() {
 			list(topicMember, "remove "+p.name(group), "that cannot be undone, and the restore may be meant to undo it")
 		}
 	case *event.SigningKeyRotated:
-		list(topicRevocation, "replace the pool's signing key, and revoke the old one if it was stolen",
-			"the new key is not in the audit log")
+		if !isByNode(p.event) { // each restore replaces the key
+			list(topicRevocation, "replace the pool's signing key, and revoke the old one if it was stolen",
+				"the new key is not in the audit log")
+		}
 	default:
 		list(topicSetting, "repeat the changes of the kind "+v.Kind().String(), notRebuilt)
 	}

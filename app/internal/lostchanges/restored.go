@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -226,6 +227,7 @@ func (c *restoreComparison) addArchive(ctx context.Context, dir string) (until e
 	var changes []lostEvent
 	var problem error
 	times, posts := map[event.Offset]event.Time{}, 0
+	otherRestore := event.Time(math.MaxInt64) // which has lost a time of its own
 	err = files.readArchive(ctx, []string{dir}, func(l *line, raw []byte) {
 		at := parseTime(l.At)
 		switch {
@@ -239,6 +241,9 @@ func (c *restoreComparison) addArchive(ctx context.Context, dir string) (until e
 		case at < c.shared.At: // of a timeline that was left long ago
 		case c.poolHas(l):
 		default:
+			if l.beginsTimeline() {
+				otherRestore = min(otherRestore, at)
+			}
 			if _, again := times[l.Offset]; !again {
 				times[l.Offset] = at
 				if l.Kind == event.KindPosted.String() {
@@ -264,12 +269,12 @@ func (c *restoreComparison) addArchive(ctx context.Context, dir string) (until e
 	}
 	c.posts = max(c.posts, posts)
 	until = parseTime(newest.At)
-	for next := c.shared.Offset + 1; times[next] != 0; next++ {
+	for next := c.shared.Offset + 1; times[next] != 0 && times[next] < otherRestore; next++ {
 		until = max(until, times[next])
 		delete(times, next)
 	}
 	if len(times) > 0 {
-		problem = cmp.Or(problem, errors.New("it lacks some later events, as the archive of a feed with a filter does"))
+		problem = cmp.Or(problem, errors.New("it lacks some later events, as after a filter or another restore"))
 	}
 	if len(files.Damaged) > 0 {
 		problem = fmt.Errorf("%s: %s", files.Damaged[0].File, files.Damaged[0].Problem)

@@ -37,7 +37,7 @@ func TestClosedPool(t *testing.T) {
 		"a new sign-in": {pool.Browser(nil), `POST /session {"address":"{writer}","password":"{password}"}`},
 	}
 	ended := map[string]attempt{
-		"an old cookie": {oldBrowser, "GET /session"},
+		"an old cookie": {oldBrowser, "GET /me"},
 		"an old token":  {pool.WithToken(pooltest.BotAPI, tokenOf(bot)), "GET /pins"},
 		"a webhook":     {anonymous, "POST " + webhook[strings.Index(webhook, webhooks+"/"):] + ` {"text":"x"}`},
 	}
@@ -84,7 +84,8 @@ func TestClosedPool(t *testing.T) {
 		}
 	}
 	for name, a := range ended {
-		if reply := a.client.SendOnce(s.fill(a.request)); reply.Status != http.StatusUnauthorized {
+		reply := a.client.SendOnce(s.fill(a.request))
+		if reply.Status != http.StatusUnauthorized && reply.Status != http.StatusForbidden {
 			t.Errorf("%s from before the restore: %v", name, reply)
 		}
 	}

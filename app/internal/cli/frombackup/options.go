@@ -98,7 +98,7 @@ type RestoreOptions struct {
 	at, signingKeyFile string
 	timeline           *uint64
 	noPasswords        bool
-	closed             bool
+	open               bool
 	Trial              bool
 	Prepared           string // the directory of --prepared
 }
@@ -113,20 +113,31 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 		"`FILE` with the signing keys of the old pool (pool.key), if the backup does not include them")
 	f.BoolVar(&o.noPasswords, "no-passwords", false,
 		"restore without the signing key of the old pool; passwords and second factors must then be replaced")
-	f.BoolVar(&o.closed, "closed", true,
+	closed := f.VarPF(negatedBool{&o.open}, "closed", "",
 		"admit only administrators until 'parley pool resume' has applied the lost changes again")
+	closed.NoOptDefVal = "true"
 	f.BoolVar(&o.Trial, "trial", false,
 		"make a copy for a rehearsal, which never writes outside its directory and cannot go live")
 	f.StringVar(&o.Prepared, "prepared", "",
 		"begin with the `DIR` that 'parley backup restore --prepare' keeps, and apply only the rest; DIR stays usable")
 }
 
-// AreDefaults reports whether no option has another value than its default.
-func (o *RestoreOptions) AreDefaults() bool { return *o == RestoreOptions{closed: true} }
+// negatedBool is a boolean option that is true by default, so that the zero value of its variable is the default.
+type negatedBool struct{ isOff *bool }
+
+func (negatedBool) Type() string { return "bool" }
+
+func (v negatedBool) String() string { return strconv.FormatBool(!*v.isOff) }
+
+func (v negatedBool) Set(text string) error {
+	isOn, err := strconv.ParseBool(text)
+	*v.isOff = !isOn
+	return err
+}
 
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
-	r.NoKeys, r.Closed, r.Trial = o.noPasswords, o.closed, o.Trial
+	r.NoKeys, r.Closed, r.Trial = o.noPasswords, !o.open, o.Trial
 	r.From, r.WithSettings = o.timeline, true
 	r.Prepared = o.Prepared
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {

@@ -197,7 +197,7 @@ func (o options) check() error {
 		return fmt.Errorf("give %s", strings.Join(missing, ", "))
 	case o.source != "" && o.domain+o.admin+o.archiveDir != "":
 		return errors.New("leave out --domain, --admin and --archive-dir: --restore takes them from the backup")
-	case o.source == "" && !o.restore.AreDefaults():
+	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
 		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords, " +
 			"--prepared, --trial and --closed need --restore")
 	case o.noSIP && o.plainSIP:
