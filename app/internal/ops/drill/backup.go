@@ -134,6 +134,9 @@ func (r *run) restore(b backup, room string, want []post, options ...string) err
 	}
 	defer ports.Close() //nolint:errcheck // nobody was connected
 	options = append(options, "--dir", b.file("pool"), "--nodes", strconv.Itoa(len(r.pool.nodes)), "--base-port", strconv.Itoa(base))
+	if r.pool.sandbox.restored { // the copy has no key for the passwords of the original
+		options = append(options, "--no-passwords")
+	}
 	if err := r.pool.sandbox.run(r.ctx, b.args("restore", options...)...); err != nil {
 		return err
 	}

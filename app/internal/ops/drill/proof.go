@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,11 +61,8 @@ func (r *run) publicKey() (note.Verifier, error) {
 	return note.NewVerifier(strings.TrimSpace(string(public)))
 }
 
-// leftOutWarning is part of what the sender of an export is told while left-out nodes are away.
-const leftOutWarning = "whether people went on posting there"
-
 // exportRoom exports the room's messages since a time, or all of them. It returns the verdict of the proof, which must
-// verify, and whether the command has warned of left-out nodes.
+// verify, and whether it warns of left-out nodes.
 func (r *run) exportRoom(since time.Time) (v verdict.Verdict, warned bool, err error) {
 	key, err := r.publicKey()
 	if err != nil {
@@ -75,8 +73,7 @@ func (r *run) exportRoom(since time.Time) (v verdict.Verdict, warned bool, err e
 	if !since.IsZero() {
 		args = append(args, "--since", since.UTC().Format(time.RFC3339Nano))
 	}
-	printed, err := r.printedBy(args...)
-	if err != nil {
+	if err := r.verb(args...); err != nil {
 		return v, false, err
 	}
 	rep, err := proof.Verify(os.DirFS(dir), nil, key)
@@ -86,10 +83,11 @@ func (r *run) exportRoom(since time.Time) (v verdict.Verdict, warned bool, err e
 	if v = rep.Verdict(); len(v.Findings) > 0 {
 		return v, false, fmt.Errorf("the proof of an export fails: %s", v.Findings[0])
 	}
-	return v, strings.Contains(printed, leftOutWarning), nil
+	isOfLeftOut := func(l verdict.Loss) bool { return l.IsSuspected() && l.Cause == verdict.Recovery }
+	return v, slices.ContainsFunc(rep.Checkpoint.Losses, isOfLeftOut), nil
 }
 
-// exportWarns checks that the sender of an export hears of the left-out nodes that have not returned.
+// exportWarns checks that the recipient of an export hears of the left-out nodes that have not returned.
 func (r *run) exportWarns() error {
 	_, warned, err := r.exportRoom(time.Time{})
 	if err != nil {

@@ -108,21 +108,15 @@ func onFollower(do func(*run, event.NodeID) error) func(*run) error {
 // verb runs a verb of parley on the sandbox. It repeats the verb while the pool is not available: on a busy machine the leader may
 // change at any time.
 func (r *run) verb(args ...string) error {
-	_, err := r.printedBy(args...)
-	return err
-}
-
-// printedBy is verb, and returns the output.
-func (r *run) printedBy(args ...string) (string, error) {
 	args = append(args, "--dir", r.pool.o.Dir.Dir)
 	for late := time.Now().Add(r.pool.o.Within); ; {
-		out, err := r.pool.sandbox.output(r.ctx, args...)
+		err := r.pool.sandbox.run(r.ctx, args...)
 		exit, ok := errors.AsType[*exec.ExitError](err)
 		if !ok || exit.ExitCode() != notAvailable || time.Now().After(late) {
-			return out, err
+			return err
 		}
 		if err := wait.Sleep(r.ctx, 200*time.Millisecond); err != nil {
-			return out, err
+			return err
 		}
 	}
 }
