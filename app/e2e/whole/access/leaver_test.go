@@ -113,8 +113,18 @@ func (l *leaver) singleSignOn() func() bool {
 	}
 }
 
-func (l *leaver) cookie() func() bool {
-	return func() bool { return l.accepts(l.again(l.browser), "GET /me") }
+func (l *leaver) cookieOf(browser *pooltest.Client) func() bool {
+	return func() bool { return l.accepts(l.again(browser), "GET /me") }
+}
+
+func (l *leaver) cookie() func() bool { return l.cookieOf(l.browser) }
+
+func (l *leaver) cookieFromPassword() func() bool { return l.cookieOf(l.pool.SignedIn(l.address)) }
+
+func (l *leaver) cookieFromKerberos() func() bool {
+	browser := l.pool.Browser(nil)
+	l.negotiate(browser)
+	return l.cookieOf(browser)
 }
 
 func (l *leaver) consoleSession() func() bool {
@@ -147,11 +157,13 @@ func forToken(password string) func(*leaver) func() bool {
 }
 
 func (l *leaver) kerberosInBrowser() func() bool {
-	return func() bool {
-		ticket, _ := l.keytab.Tickets(l.t, l.name)(pooltest.HTTPService)
-		header := "Negotiate " + base64.StdEncoding.EncodeToString(ticket)
-		return l.accepts(l.pool.Browser(nil), "POST /session/kerberos", "Authorization", header)
-	}
+	return func() bool { return l.negotiate(l.pool.Browser(nil)) }
+}
+
+func (l *leaver) negotiate(browser *pooltest.Client) bool {
+	ticket, _ := l.keytab.Tickets(l.t, l.name)(pooltest.HTTPService)
+	header := "Negotiate " + base64.StdEncoding.EncodeToString(ticket)
+	return l.accepts(browser, "POST /session/kerberos", "Authorization", header)
 }
 
 // A sipLogin obtains what a SIP client needs to sign in.

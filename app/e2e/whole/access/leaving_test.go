@@ -259,10 +259,12 @@ func (f *firm) disableAndRestore() {
 	f.pool.MustRun("backup", "create", backup)
 	f.disableHere()
 	f.pool.Stop()
+	oldData := f.pool.Nodes[0].Data
 	f.pool = f.pool.Restore(backup, "--signing-key", filepath.Join(f.pool.Dir, "pool.key"))
+	f.must(os.Rename(oldData, filepath.Join(f.pool.Nodes[0].Data, "set-aside-1"))) // as `init --set-aside` does
 	f.pool.Start()
 	f.isClosed = true
 	f.check("while the pool is closed")
-	f.pool.MustRun("pool", "resume")
+	f.pool.MustRun("pool", "resume", "--reapply", "protections")
 	f.isClosed = false
 }

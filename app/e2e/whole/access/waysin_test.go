@@ -75,6 +75,11 @@ func everyWayIn() []credential {
 		name: "cookie", owners: staff | invitedGuest, fates: session, obtain: (*leaver).cookie,
 		kinds: []string{"DoorPage", "DoorProvider"},
 	}, {
+		name: "cookie from parley's password", owners: local | invitedGuest, isEarly: true,
+		fates: fates{ends, never, never, ends, ends, ends}, obtain: (*leaver).cookieFromPassword,
+	}, {
+		name: "cookie from Kerberos", owners: staff, fates: staffSecret, obtain: (*leaver).cookieFromKerberos,
+	}, {
 		name: "open stream", owners: staff | invitedGuest, fates: session, lingers: true, obtain: (*leaver).stream,
 	}, {
 		name: "Web Push", owners: staff | invitedGuest, fates: session, obtain: (*leaver).webPush,
