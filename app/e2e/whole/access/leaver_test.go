@@ -235,7 +235,9 @@ func (l *leaver) webhook() func() bool {
 
 func (l *leaver) adminToken() func() bool {
 	token := tokenOf(l.pool.NewAdmin(l.address))
-	return func() bool { return l.accepts(l.pool.WithToken(pooltest.AdminAPI, token), "GET /users/host") }
+	return func() bool { // only unknown tokens are throttled, and all of them together, so that is a refusal
+		return l.pool.WithToken(pooltest.AdminAPI, token).SendOnce("GET /users/host").OK()
+	}
 }
 
 func (l *leaver) issuedBot() string { return "build" + strings.TrimPrefix(l.name, "leaver") }

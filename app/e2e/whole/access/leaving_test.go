@@ -35,6 +35,8 @@ func TestEveryWayIn(t *testing.T) {
 			f.check("while away", stays)
 			for _, l := range f.leavers {
 				way.comeBack(l)
+				// Further tries would only meet login throttling.
+				l.cells = slices.DeleteFunc(l.cells, func(c cell) bool { return c.fate == never })
 				if l.authority&(byProvider|byBoth) != 0 { // her other credentials need a single sign-on
 					l.signIn()
 				}
@@ -77,10 +79,12 @@ type firm struct {
 	hall      string // the GUID of a room with everybody
 	leavers   []*leaver
 	isClosed  bool
+	hasFailed func() bool // in any column; then nothing is waited for
 }
 
 func newFirm(t *testing.T) *firm {
 	f := &firm{t: t, provider: oidcmock.Start(t), keytab: pooltest.NewKeytab(t), pushes: startPushService(t)}
+	f.hasFailed = t.Failed
 	config := pooltest.Config{
 		"oidc.renew_every": "1s", "push.services": []string{f.pushes.URL}, "push.contact": "chat@" + pooltest.Domain,
 		"sip.kerberos_keytab": f.keytab.File, "negotiate_keytab": f.keytab.File,
@@ -168,10 +172,13 @@ func (f *firm) check(step string, working ...fate) {
 	f.tryPushes()
 	for _, l := range f.leavers {
 		for _, c := range l.cells {
-			want := !f.isClosed && slices.Contains(working, c.fate)
+			if f.isClosed && l.authority&staff != 0 && c.fate == suspended {
+				continue // a closed pool lets people with a role sign in, so that they can approve the lost changes
+			}
+			want := slices.Contains(working, c.fate)
 			isRight := func() bool { return c.works() == want }
 			patience := time.Duration(0)
-			if (want || c.lingers) && !f.t.Failed() { // the refused passwords may have begun login throttling
+			if (want || c.lingers) && !f.hasFailed() { // the refused passwords may have begun login throttling
 				patience = pooltest.Patience
 			}
 			if !pooltest.Within(patience, isRight) {
