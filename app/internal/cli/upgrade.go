@@ -96,10 +96,11 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	r.Patience = apiclient.ElectWithin
 	r.Unconfirmed = a.Unconfirmed("pool upgrade finish")
 	if !f.WhatIf {
-		if err := c.Do(ctx, r, &u); err != nil {
+		var finished adminapi.Upgrade
+		if err := c.Do(ctx, r, &finished); err != nil {
 			return err
 		}
-		return a.showUpgrade(u)
+		return a.showUpgrade(finished)
 	}
 	var foreseen struct {
 		adminapi.WhatIf
