@@ -237,6 +237,7 @@ func newMarked(t *testing.T) *marked {
 	m.do(mallory, &chat.RecordRefusedFactor{Door: event.DoorPage, Cause: event.CauseWrongCode, Address: x()})
 	node(&chat.RecordRefusedSignIns{First: 1, Last: 2, Attempts: []event.Attempts{{User: mallory, Door: event.DoorPage, Cause: event.CauseWrong, Address: x(), Count: 1}}})
 
+	admin(&chat.UnbindAccount{User: mallory}) // or it would take no password
 	admin(&chat.ChangeUser{User: mallory, Info: user(), Secret: secret()})
 	admin(&chat.CreateUser{User: "sip:trent@contoso.test", Info: user()})
 	admin(&chat.ChangeUser{User: "sip:trent@contoso.test", To: "sip:walter@contoso.test", Info: user()})

@@ -216,6 +216,7 @@ func TestRenameEndsSignInsAndSessions(t *testing.T) {
 	}
 
 	// A new password ends the tokens of this person, not those of whoever has the address before the command.
+	x.must(admin, &UnbindAccount{User: user("new")}) // or it would take no password
 	other := x.hire(user("old"))
 	rows := []bulk.Row{h.row(user("old")), other.row(user("new"))}
 	rows[0].Secret = x.vault.Secret(user("old"), testDomain, "secret", false)

@@ -123,8 +123,10 @@ func TestRequestsForARoleLapse(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := newOffice(t)
 			o.must(o.ann, o.password("dan")) // so the words of the request stay the same
+			if name == "unbinding" {
+				o.commit([]event.Draft{{Event: &event.AccountBound{User: dan, Issuer: "i", Subject: "s"}}})
+			}
 			o.commit([]event.Draft{
-				{Event: &event.AccountBound{User: dan, Issuer: "i", Subject: "s"}},
 				{Meta: event.Meta{By: dan}, Event: &event.FactorAdded{Factor: "f", Type: event.FactorTOTP}},
 			})
 			a := o.ask(o.ann, &ChangeAdmin{Admin: dan, Roles: administrator})
@@ -173,13 +175,13 @@ func TestActingAsAnyPrivilegedUser(t *testing.T) {
 		o := newOffice(t)
 		dan := user("dan")
 		o.must(admin, &ChangeAdmin{Admin: dan, Roles: rolesNamed(t, role)})
-		o.commit([]event.Draft{{Event: &event.AccountBound{User: dan, Issuer: "i", Subject: "s"}}})
 		link := &IssuePasswordLink{User: dan, SignIn: SignInIDOf(1), SHA256: make([]byte, 32),
 			Expires: o.now + ApprovalFor}
-		for _, c := range []Command{tokenFor(dan, 0), o.password("dan"), link, o.rename("dan", "eve"),
-			&UnbindAccount{User: dan}} {
+		for _, c := range []Command{tokenFor(dan, 0), o.password("dan"), link, o.rename("dan", "eve")} {
 			o.refused(o.ann, c, CodeForbidden, RuleSecond, "")
 		}
+		o.commit([]event.Draft{{Event: &event.AccountBound{User: dan, Issuer: "i", Subject: "s"}}})
+		o.refused(o.ann, &UnbindAccount{User: dan}, CodeForbidden, RuleSecond, "")
 	}
 	// Nor by taking the role away for a while.
 	o := newOffice(t)

@@ -14,7 +14,7 @@ func TestLapsedSignInWaitsForTheProvider(t *testing.T) {
 	in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
 	in.RefreshToken, in.Renewal = []byte("sealed"), Renewal{Ends: in.Expires, Lease: p.s.At()}
 	p.must(as("alice"), in)
-	p.must(as("alice"), cookieSignIn(2)) // which removes the expired ones
+	p.must(as("alice"), signOnAs("7", 2)) // which removes the expired ones
 	works := func() bool {
 		stored, exists := p.loaded().SignIn(user("alice"), in.ID)
 		if !exists || stored.Renewal.Confirmed == 0 {

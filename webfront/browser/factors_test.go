@@ -223,6 +223,7 @@ func TestNoFirstStepAloneSignsIn(t *testing.T) {
 			b.visit(providerPath)
 		},
 		func(b *tab) {
+			h.Must(t, root, &chat.UnbindAccount{User: aliceURI}) // or it would take no password
 			link := tickets.New(aliceURI)
 			issue := &chat.IssuePasswordLink{User: aliceURI, SignIn: link.ID(), SHA256: link.Sum(), Expires: 1 << 62}
 			link.At = h.Must(t, root, issue).Offset
@@ -323,10 +324,9 @@ func TestPasswordCannotEnrolInPlaceOfSingleSignOn(t *testing.T) {
 	owner := h.tab(t)
 	owner.visit(providerPath)
 	code := (&app{key: begun.App.Key, enrolled: time.Now()}).code(t, 0)
-	thief.refusedBy(chat.RuleFactorNeeded, 403, "POST", "/me/factors", body{"token": begun.Token, "code": code})
-	thief.refusedBy(chat.RuleFactorNeeded, 403, "POST", "/me/factors/begin", body{"type": "totp"})
-	phone := owner.enrolApp()
-	h.withPassword(t).showCode(phone.recovery[0], 200).enrolApp()
+	thief.ask("POST", "/me/factors", body{"token": begun.Token, "code": code}, nil, 401)
+	thief.ask("POST", "/me/factors/begin", body{"type": "totp"}, nil, 401)
+	owner.enrolApp()
 }
 
 func TestFactorsFollowThePerson(t *testing.T) {

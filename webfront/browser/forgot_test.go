@@ -159,7 +159,9 @@ func TestMailAboutMissedMessages(t *testing.T) {
 
 func TestMissedMessagesOfProgramsAndInvitees(t *testing.T) {
 	h := newMailedHouse(t)
-	h.botAccount(t)                                                   // Bob has only a token
+	bob, _ := h.State().User(accountOf("bob"))
+	bob.Info.Bot = true
+	h.Must(t, root, &chat.ChangeUser{User: bob.URI, Info: bob.Info})
 	info := event.UserInfo{Email: "invited@mail.test", Enabled: true} // an invitation to the provider stores no more
 	h.Must(t, root, &chat.CreateUser{User: accountOf("invited"), Info: info})
 	h.tab(t).signIn("alice").says(h.rooms["Lobby"], "@bob and @invited")

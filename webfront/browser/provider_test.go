@@ -387,10 +387,10 @@ func TestProviderBinds(t *testing.T) {
 	if _, o := visit(other, "7"); o.Me != nil {
 		t.Errorf("the same subject of another issuer: %+v", o)
 	}
-	withPassword := h.tab(t).signIn("alice")
+	h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401) // although its provider is gone
 	h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
 	first.ask("GET", "/me", nil, nil, 401)
-	withPassword.ask("GET", "/me", nil, nil, 200)
+	h.tab(t).signIn("alice")
 	if _, o := visit(other, "8"); o.Me == nil {
 		t.Errorf("after the binding was undone: %+v", o)
 	}

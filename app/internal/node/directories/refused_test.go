@@ -169,7 +169,7 @@ func TestHeldBackAccountRecordsItsChangedPassword(t *testing.T) {
 			b.change(func(c *content) {
 				obstruct(c)
 				for _, entry := range six(c) {
-					disable(entry)
+					spoilState(entry)
 				}
 				c.Entry("u0").Set("pwdChangedTime", time.Now().Add(-time.Hour).UTC().Format("20060102150405Z"))
 			})

@@ -610,10 +610,8 @@ export const words = {
   "Nobody can write in this room at the moment. Try again later.": "لا يمكن لأحد الكتابة في هذه الغرفة الآن. حاول لاحقًا.",
   "That was too much at once. Wait a moment.": "طلبات كثيرة دفعة واحدة. انتظر لحظة.",
   "The address or the password is wrong.": "العنوان أو كلمة المرور غير صحيحة.",
-  "An account from the directory needs the directory's password.":
-    "يحتاج الحساب الوارد من الدليل إلى كلمة مرور الدليل.",
-  "If you have used single sign-on before, sign in that way.":
-    "إذا سبق أن استخدمت تسجيل الدخول الموحّد، فسجّل الدخول به.",
+  "An account from the directory needs the directory's password.": "يحتاج الحساب الوارد من الدليل إلى كلمة مرور الدليل.",
+  "If you have used single sign-on before, sign in that way.": "إذا سبق أن استخدمت تسجيل الدخول الموحّد، فسجّل الدخول به.",
   "This file no longer exists.": "لم يعد هذا الملف موجودًا.",
   "The search is still catching up. Newer messages may be missing.": "ما زال فهرس البحث قيد التحديث. قد لا تظهر الرسائل الأحدث.",
   "The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.": "استغرق البحث وقتًا طويلًا. قد لا تظهر الرسائل الأقدم: اختر «المزيد» أو أضف كلمة أو شخصًا أو غرفة.",

@@ -610,10 +610,8 @@ export const words = {
   "Nobody can write in this room at the moment. Try again later.": "In diesem Raum kann gerade niemand schreiben. Versuchen Sie es später noch einmal.",
   "That was too much at once. Wait a moment.": "Das war zu viel auf einmal. Warten Sie einen Moment.",
   "The address or the password is wrong.": "Die Adresse oder das Passwort ist falsch.",
-  "An account from the directory needs the directory's password.":
-    "Ein Konto aus dem Verzeichnis braucht das Passwort des Verzeichnisses.",
-  "If you have used single sign-on before, sign in that way.":
-    "Wenn Sie schon Single Sign-on verwendet haben, melden Sie sich auf diesem Weg an.",
+  "An account from the directory needs the directory's password.": "Ein Konto aus dem Verzeichnis braucht das Passwort des Verzeichnisses.",
+  "If you have used single sign-on before, sign in that way.": "Wenn Sie schon Single Sign-on verwendet haben, melden Sie sich auf diesem Weg an.",
   "This file no longer exists.": "Diese Datei gibt es nicht mehr.",
   "The search is still catching up. Newer messages may be missing.": "Die Suche holt noch auf. Neuere Nachrichten können fehlen.",
   "The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.": "Die Suche hat zu lange gedauert. Ältere Nachrichten können fehlen: Wählen Sie „Mehr“, oder ergänzen Sie ein Wort, eine Person oder einen Raum.",
