@@ -13,6 +13,7 @@ import (
 	"parley/internal/admin/dirimport"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory/bulk"
 	"parley/webfront/transfer/importer"
 )
 
@@ -365,7 +366,9 @@ func (x *trial) wait(complete *Plan) *Plan {
 		x.checkAccess(first)
 		x.checkLeavers(first, questions)
 		complete = x.compare()
-		if len(complete.Steps) == 0 {
+		// Deleted people stay in a denied unit that was deleted with them. Then only the unit's end is left.
+		isOtherChange := func(it *item) bool { return it.changes() && (it.kind != bulk.KindUnit || it.entry != nil) }
+		if len(complete.Steps) == 0 || !slices.ContainsFunc(complete.comparison.all(), isOtherChange) {
 			break // only what takes access away had been left
 		}
 		if complete.Report.Confirm != part.Report.Confirm {
