@@ -274,9 +274,12 @@ func (w *world) roomWithID(id string) *room {
 
 // addFeed adds an archive feed for some categories, or without any for all.
 func (w *world) addFeed(adapter string, categories ...string) {
-	name := fmt.Sprintf("%s%d", adapter, w.step.number)
+	name, dir := fmt.Sprintf("%s%d", adapter, w.step.number), w.t.TempDir()
+	if w.pool.OldestProgram() != w.pool.NewestProgram() { // a node of 0.7 that takes the call makes no mark
+		w.pool.MustRun("destination", "mark", dir)
+	}
 	w.admin().Must(`PUT /feeds/%s {"adapter":%q,"every":"0s","options":{"dir":%q},"categories":%s}`,
-		name, adapter, w.t.TempDir(), toJSON(categories))
+		name, adapter, dir, toJSON(categories))
 	w.feeds = append(w.feeds, name)
 }
 
