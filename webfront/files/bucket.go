@@ -50,7 +50,8 @@ type probe struct {
 	failing   bool      // Bucket.Failing after it
 	err       error
 	versions  bool
-	unmarked  bool // Service.unmarked after it
+	unmarked  bool   // Service.unmarked after it
+	pool      string // whose mark it has looked for
 }
 
 // lookAtBucket returns what keeps the bucket from working. It asks again when other requests have fared otherwise than the last look.
@@ -62,14 +63,15 @@ func (s *Service) lookAtBucket(ctx context.Context, now time.Time) error {
 	if p.err != nil {
 		pause = min(max(p.at.Sub(p.since)/4, probeSoonest), probeFailing)
 	}
-	if now.Sub(p.at) >= pause || p.failing != b.Failing() || p.unmarked != s.unmarked.Load() {
+	pool, _ := s.cfg.Index.Pool() // "" while the node starts
+	if now.Sub(p.at) >= pause || p.failing != b.Failing() || p.unmarked != s.unmarked.Load() || p.pool != pool {
 		if p.err == nil {
 			p.since = now
 		}
 		if p.err = b.Check(ctx); p.err == nil {
 			p.err = s.checkMark(ctx, false)
 		}
-		p.unmarked = s.unmarked.Load()
+		p.unmarked, p.pool = s.unmarked.Load(), pool
 		p.at, p.failing, p.versions = now, b.Failing(), p.err == nil && b.KeepsVersions(ctx)
 	}
 	switch {

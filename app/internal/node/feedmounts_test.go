@@ -158,8 +158,10 @@ func TestLostOwnersFeedGoesToADirectoryThatIsMarkedAsNew(t *testing.T) {
 	until(t, "a delivery", x.change())
 	lost := slices.Index(x.nodes, x.owner())
 	x.stop(lost)
-	survivor := x.nodes[(lost+1)%len(x.nodes)]
+	next := (lost + 1) % len(x.nodes)
+	survivor := x.nodes[next]
 	head := survivor.log.Head().Offset
+	x.write(next, "later")
 	until(t, "a delivery of another node", func() bool {
 		fd, _ := survivor.views.State().Feed("arc")
 		return fd.Receipt > head
