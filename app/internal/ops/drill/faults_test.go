@@ -509,6 +509,10 @@ func enclose(t *testing.T, refused error, wrongClocks bool) (parley string, done
 	}
 	const inside = "DRILL_TEST_PROGRAM"
 	if parley = os.Getenv(inside); parley != "" {
+		// A new network begins with its loopback down, and a pool without machines needs that.
+		if out, err := exec.Command("ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
 		return parley, false
 	}
 	needTools(t)
