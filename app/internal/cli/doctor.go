@@ -86,7 +86,7 @@ func (a *app) examine(ctx context.Context, c *apiclient.Client, backupDir string
 		if f.Backup, err = doctor.NewestBackup(ctx, c, backupDir, f.Nodes); err != nil {
 			return nil, err
 		}
-		f.LocateBackup(a.localConfigs())
 	}
+	f.LocateBackup(ctx, a.localConfigs())
 	return doctor.Examine(f), nil
 }

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -29,8 +30,12 @@ type Backup struct {
 	OnDataDisk     bool // Dir is on the file system of a node's data
 }
 
-// LocateBackup sets Backup.OnDataDisk. configs are those of the nodes that may run on this machine.
-func (f *Facts) LocateBackup(configs []config.Config) {
+// locateWithin is how long doctor waits for the directory of the last backup, which may be on a share that hangs.
+const locateWithin = 5 * time.Second
+
+// LocateBackup sets Backup.OnDataDisk, or else ByHandOnDataDisk. configs are those of the nodes that may run on this
+// machine.
+func (f *Facts) LocateBackup(ctx context.Context, configs []config.Config) {
 	var onDataDisk []string
 	for _, c := range configs {
 		onDataDisk = append(onDataDisk, c.Data)
@@ -40,7 +45,21 @@ func (f *Facts) LocateBackup(configs []config.Config) {
 			onDataDisk = append(onDataDisk, m.Backup.To)
 		}
 	}
-	f.Backup.OnDataDisk = slices.ContainsFunc(onDataDisk, destination.Place{Dir: f.Backup.Dir}.SharesDiskWith)
+	if f.Backup != nil {
+		f.Backup.OnDataDisk = slices.ContainsFunc(onDataDisk, destination.Place{Dir: f.Backup.Dir}.SharesDiskWith)
+		return
+	}
+	last, isScheduled := lastBackup(*f)
+	if isScheduled || last == nil || last.To == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, locateWithin)
+	defer cancel()
+	place := destination.Place{Dir: last.To}
+	isHere, _ := place.Marked(ctx) // after an error, doctor says that it has not looked at the backup
+	if isHere && slices.ContainsFunc(onDataDisk, place.SharesDiskWith) {
+		f.ByHandOnDataDisk = last.To
+	}
 }
 
 func backups(f Facts, out *findings) {
@@ -89,6 +108,7 @@ func backups(f Facts, out *findings) {
 
 // onlyOnDataDisk returns the directory of a backup if all known ones are on the disk of a node's data, or else "".
 func onlyOnDataDisk(f Facts) (dir string) {
+	dir = f.ByHandOnDataDisk
 	if b := f.Backup; b != nil && !b.OnDataDisk {
 		return ""
 	}
@@ -134,16 +154,24 @@ func adviseOnTimelines(place string, others int, out *findings) {
 	}
 }
 
-// unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.
-func unscheduled(f Facts, out *findings) {
-	var last *adminapi.BackupRun
+// lastBackup returns the last backup that the log records, unless a node has a schedule. It is nil if no node tells.
+func lastBackup(f Facts) (last *adminapi.BackupRun, isScheduled bool) {
 	for _, m := range f.known() {
 		if m.Backup != nil || m.Settings["backup.dir"] != "" || m.Settings["backup.s3.endpoint"] != "" {
-			return
+			return nil, true
 		}
 		if run := m.LastBackup; run != nil && (last == nil || run.At > last.At) {
 			last = run
 		}
+	}
+	return last, false
+}
+
+// unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.
+func unscheduled(f Facts, out *findings) {
+	last, isScheduled := lastBackup(f)
+	if isScheduled {
+		return
 	}
 	if last == nil {
 		out.unknown("backup", "", "no node says that it has a schedule, or when the last backup was made; "+

@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 )
 
@@ -94,8 +95,13 @@ func TestOnlyBackupOnTheDataDiskIsToDo(t *testing.T) {
 	data := t.TempDir()
 	beside := &adminapi.ScheduledBackup{To: t.TempDir(), Checked: 99, OnDataDisk: true}
 	onShare := &adminapi.ScheduledBackup{To: "/mnt/backup", Checked: 99}
+	created := t.TempDir()
+	if err := (destination.Place{Dir: created}).Mark(t.Context(), 0o700); err != nil {
+		t.Fatal(err)
+	}
 	for name, c := range map[string]struct {
 		scheduled *adminapi.ScheduledBackup
+		recorded  string // in the audit log, as the place of the last backup
 		given     string // with --backup
 		isToDo    bool
 	}{
@@ -104,14 +110,18 @@ func TestOnlyBackupOnTheDataDiskIsToDo(t *testing.T) {
 		"with a copy elsewhere":       {scheduled: beside, given: "s3://backups/chat"},
 		"by hand":                     {given: t.TempDir(), isToDo: true},
 		"by hand, besides a schedule": {scheduled: onShare, given: t.TempDir()},
+		"only in the log":             {recorded: created, isToDo: true},
+		"in the log, with a schedule": {scheduled: onShare, recorded: created},
+		"made on another machine":     {recorded: t.TempDir()},
 		"on a share":                  {scheduled: onShare},
 	} {
 		f := healthy()
 		f.Backup, f.Machines[0].Backup = nil, c.scheduled
 		if c.given != "" {
 			f.Backup = &Backup{Dir: c.given, Last: f.Now}
-			f.LocateBackup([]config.Config{{Data: data}})
 		}
+		f.Machines[0].LastBackup = &adminapi.BackupRun{At: f.Now.Unix(), To: c.recorded}
+		f.LocateBackup(t.Context(), []config.Config{{Data: data}})
 		var got findings
 		backups(f, &got)
 		isAboutTheDisk := func(x Finding) bool { return x.ToDo() && strings.Contains(x.Text, "same disk") }

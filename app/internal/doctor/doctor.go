@@ -44,6 +44,8 @@ type Facts struct {
 	MailFeeds []adminapi.Feed
 	// Resume is the preview of `parley pool resume`, if deletion is paused after a long stop.
 	Resume *adminapi.PoolResumed
+	// ByHandOnDataDisk is the directory of the last backup of a pool without a schedule, if it is on a data disk.
+	ByHandOnDataDisk string
 }
 
 // Finding is one line of the answer.
