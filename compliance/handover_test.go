@@ -240,7 +240,7 @@ func TestFirstOwner(t *testing.T) {
 		want  event.NodeID
 	}{
 		"has the mark":                      {[3]takeover.Reach{blank, mounted, marked}, "n3"},
-		"has the share of its fstab":        {[3]takeover.Reach{takeover.Unreachable, mounted, blank}, "n2"},
+		"has a newly marked directory":      {[3]takeover.Reach{takeover.Unreachable, mounted, blank}, "n2"},
 		"is the leader if nothing is known": {[3]takeover.Reach{blank, blank, blank}, "n1"},
 	} {
 		t.Run(name, func(t *testing.T) {
