@@ -472,7 +472,7 @@ func (s *scene) restore() {
 		s.parley("feed", "resume", "archive")
 		return nil
 	}
-	secret := passphraseFile(filepath.Dir(old.Dir()))
+	secret := passphraseFile(old.Dir())
 	s.parley("backup", "create", backup, "--passphrase-file", secret)
 	s.must(old.kill())
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {

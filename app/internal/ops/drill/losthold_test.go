@@ -19,7 +19,7 @@ func (s *scene) restoreUnderLostHold() {
 	s.archive()
 	s.green()
 	old, backup, archive := s.box, filepath.Join(s.box.Dir(), "by-hand"), s.archives()
-	secret := passphraseFile(filepath.Dir(old.Dir()))
+	secret := passphraseFile(old.Dir())
 	s.parley("backup", "create", backup, "--passphrase-file", secret)
 	s.parley("hold", "set", "case 7", "--reason", "a letter")
 	s.must(s.pool.until(s.t.Context(), "the hold is archived", func() bool {
