@@ -258,6 +258,9 @@ func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) 
 		c.refuse(m, 403, "Forbidden", "not_enabled", c.front.diagnostics(4006, "User is not enabled for persistent chat"))
 	default:
 		closed := st.CheckOpen(user)
+		if closed == nil && c.front.cfg.CheckLeaver != nil {
+			closed = c.front.cfg.CheckLeaver(st, user)
+		}
 		if closed != nil {
 			c.tooMuch(m, "closed", chat.AsRefusal(closed).Text)
 		}

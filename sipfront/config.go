@@ -107,6 +107,9 @@ type Config struct {
 	DeliveriesPerSec   float64 // limit for messages sent to clients a second; above it posts are refused; default 30000 for each core
 	InFlight           int     // running commands of one flow; above it the flow is not read, unless it is shared; default 32
 	HistoryConcurrency int     // history reads and searches at the same time; default 32
+
+	// CheckLeaver refuses a person with a role whom a closed pool must not admit either. It may be nil.
+	CheckLeaver func(*chat.State, event.Principal) error
 }
 
 func def[T comparable](p *T, v T) {

@@ -135,7 +135,7 @@ func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := st.CheckOpen(user); err != nil {
+	if err := f.auth.CheckOpen(st, user); err != nil {
 		return err
 	}
 	room, ok := st.Room(event.RoomID(strings.ToLower(r.PathValue("room"))))

@@ -135,6 +135,9 @@ type Config struct {
 	// Previous is a drained front with the same configuration, or nil. Its Jobs then serve the new front too,
 	// and no waiting mail or push is lost. Call its Applied until the new front replaces it.
 	Previous *Front
+
+	// CheckLeaver refuses a person with a role whom a closed pool must not admit either. It may be nil.
+	CheckLeaver func(*chat.State, event.Principal) error
 }
 
 // Front serves browsers.

@@ -20,7 +20,7 @@ func (f *Front) newAuth() *signin.Service {
 		Trial:    c.Trial,
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
 		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now, Lifetime: c.SignInLifetime,
-		CheckSignOn: f.CheckSignOn, CheckCapacity: f.checkCapacity,
+		CheckSignOn: f.CheckSignOn, CheckCapacity: f.checkCapacity, CheckLeaver: c.CheckLeaver,
 	})
 }
 

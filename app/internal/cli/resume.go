@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
+	"parley/app/internal/lostchanges"
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -66,6 +68,11 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 	if decidesOnLost {
 		if err := a.reapplyLost(ctx, f, reapply, lost.Changes); err != nil {
 			return err
+		}
+		expectsHolds := reapply == reapplyProtections || reapply == reapplyAll
+		if expectsHolds && !body.KeepPaused && slices.ContainsFunc(lost.Changes, lostchanges.IsManualHold) {
+			return errors.New("the pool is not resumed, because automatic deletion could erase what a lost legal " +
+				"hold covers. Set that hold yourself, and resume with --reapply none. --keep-paused admits users now")
 		}
 	}
 	if !f.WhatIf && !f.Force && (!body.KeepPaused || body.ConfirmClock) && shell.Terminal(a.Stdin) {

@@ -49,6 +49,11 @@ const (
 var topicOrder = []string{topicHold, topicRetention, topicMember, topicBarrier, topicLeaver, topicRevocation,
 	topicPassword, topicSetting, adminapi.TopicErasure}
 
+// IsManualHold reports whether a lost change is a legal hold, or a part of one, that no request sets again.
+func IsManualHold(change adminapi.LostChange) bool {
+	return change.Topic == topicHold && change.Request == nil
+}
+
 // A planner finds what lost events add up to. It plans what protects, shuts out or erases. A lost event that only
 // grants or releases something stays lost, because the restore may be meant to undo it.
 type planner struct {
@@ -69,10 +74,8 @@ type repeat struct {
 	cause *event.Envelope
 }
 
-// planRepeats returns the changes that put lost events in force again, and the number of lost events that need none.
-// later has the pool's own events since the restore.
-func planRepeats(s *chat.State, restore event.Offset, lost []lostEvent, later []event.Envelope,
-) (changes []adminapi.LostChange, others int) {
+// newPlanner returns a planner that has added the lost events. later has the pool's own events since the restore.
+func newPlanner(s *chat.State, restore event.Offset, lost []lostEvent, later []event.Envelope) *planner {
 	p := &planner{s: s, restore: restore, pending: map[string]repeat{}, accounts: map[event.Principal]event.Principal{}}
 	p.watched = watchedBy(s, lost)
 	for i := range lost {
@@ -83,6 +86,11 @@ func planRepeats(s *chat.State, restore event.Offset, lost []lostEvent, later []
 	for i := range later {
 		p.settle(&later[i])
 	}
+	return p
+}
+
+// changes returns the changes that put the lost events in force again, and how many of these events need none.
+func (p *planner) changes(lostEvents int) (changes []adminapi.LostChange, others int) {
 	repeats := slices.SortedFunc(maps.Values(p.pending), func(a, b repeat) int {
 		return cmp.Or(cmp.Compare(slices.Index(topicOrder, a.Topic), slices.Index(topicOrder, b.Topic)),
 			cmp.Compare(a.cause.At, b.cause.At), cmp.Compare(a.What, b.What))
@@ -91,7 +99,7 @@ func planRepeats(s *chat.State, restore event.Offset, lost []lostEvent, later []
 	for _, r := range repeats {
 		changes, causes[r.cause] = append(changes, r.LostChange), true
 	}
-	return changes, len(lost) - len(causes)
+	return changes, lostEvents - len(causes)
 }
 
 func (p *planner) add() {

@@ -24,7 +24,7 @@ func TestLostBindingEndsTheEarlierPassword(t *testing.T) {
 	for _, user := range []event.Principal{ann, ben} {
 		bindings = append(bindings, lostEvent{Envelope: event.Envelope{Event: &event.AccountBound{User: user}}})
 	}
-	changes, others := planRepeats(s, s.Offset(), bindings, nil)
+	changes, others := newPlanner(s, s.Offset(), bindings, nil).changes(len(bindings))
 	if len(changes) != 1 || !changes[0].Request.RandomPassword || others != 1 {
 		t.Errorf("%+v, and %d others", changes, others)
 	}

@@ -304,12 +304,23 @@ func (l *Lost) Summary() *adminapi.LostChanges {
 
 // Missing returns the lost protections and erasures that are not in force in a state of the restored pool.
 func (l *Lost) Missing(s *chat.State) *adminapi.LostChanges {
-	lost := slices.SortedFunc(maps.Values(l.changes), func(a, b lostEvent) int {
+	out := l.Summary()
+	out.Changes, out.Others = newPlanner(s, l.restore, l.inOrder(), l.later).changes(len(l.changes))
+	return out
+}
+
+// TakesAccessFrom reports whether Missing would disable a user, or take a role from them.
+func (l *Lost) TakesAccessFrom(s *chat.State, user event.Principal) bool {
+	pending := newPlanner(s, l.restore, l.inOrder(), l.later).pending
+	_, hasLeft := pending[subject("leaver", user)]
+	_, losesRole := pending[subject("roles", user)]
+	return hasLeft || losesRole
+}
+
+func (l *Lost) inOrder() []lostEvent {
+	return slices.SortedFunc(maps.Values(l.changes), func(a, b lostEvent) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Offset, b.Offset))
 	})
-	out := l.Summary()
-	out.Changes, out.Others = planRepeats(s, l.restore, lost, l.later)
-	return out
 }
 
 func eventAt(l Log, at event.Offset) (event.Envelope, error) {

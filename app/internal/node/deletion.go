@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"parley/app/internal/lostchanges"
 	"parley/app/internal/node/deletion"
-	"parley/compliance/jsonl"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/symptom"
 	"parley/internal/base/wait"
@@ -76,17 +74,6 @@ func (n *Node) checkDeletion(outcome string) error {
 	default:
 		return chat.Refuse(chat.CodeConflict, "%s: %v", outcome, err)
 	}
-}
-
-// lostByRestore is core.Options.Lost.
-func (n *Node) lostByRestore(ctx context.Context, s *chat.State, restore event.Offset) (*adminapi.LostChanges, error) {
-	restored := lostchanges.Restored{Log: n.log, Restore: restore, DataDir: n.cfg.Data,
-		Archives: lostchanges.ArchiveDirs(s, jsonl.Name)}
-	lost, err := restored.Compare(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("look for the changes that the restore has lost: %w", err)
-	}
-	return lost.Missing(s), nil
 }
 
 // defersErasures reports whether an administrator's removal has to wait. A node that has just started gets a moment to

@@ -43,7 +43,7 @@ func (n *Node) openFront() error {
 		return fmt.Errorf("sip.proxies: %w", err)
 	}
 	c := sipfront.Config{
-		SIPProxies: sipProxies, Panics: n.panics,
+		SIPProxies: sipProxies, Panics: n.panics, CheckLeaver: n.checkLeaver,
 		Node: n.id, Logger: n.logger, MD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Authentication: n.cfg.SIP.Authentication, Host: n.fqdn(), SessionExpires: n.cfg.SIP.SessionExpires, RegisterExpires: n.cfg.SIP.RegisterExpires, RoomPages: n.roomPages(),
 	}
@@ -134,7 +134,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics, DigestMD5: n.cfg.SIP.DigestMD5,
 		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now, Trial: n.jobs.Trial,
 		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
-		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
+		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged, CheckLeaver: n.checkLeaver,
 		Policies: &n.agent.Policies, ReadFile: n.fileReader.Read, Log: n.log,
 		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader, Previous: n.newestBrowser.Load(),
 		Leader: n.webLeader, Unreachable: n.cfg.Listen.HTTPS == "", NoSIP: n.members.AllLackSIP,

@@ -24,6 +24,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/ediscovery"
+	"parley/app/internal/lostchanges"
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/archives"
 	"parley/app/internal/node/compare"
@@ -134,6 +135,7 @@ type parts struct {
 
 	fileReader    *filereader.Reader
 	deletion      *deletion.Guard
+	lastLost      atomic.Pointer[lostchanges.Lost] // the newest comparison after a restore
 	backupHistory *backup.History
 	destinations  *destination.Guard
 	scannerCheck  *files.ScannerCheck // nil without files.clamd

@@ -172,9 +172,6 @@ func (f *firm) check(step string, working ...fate) {
 	f.tryPushes()
 	for _, l := range f.leavers {
 		for _, c := range l.cells {
-			if f.isClosed && l.authority&staff != 0 && c.fate == suspended {
-				continue // a closed pool lets people with a role sign in, so that they can approve the lost changes
-			}
 			want := slices.Contains(working, c.fate)
 			isRight := func() bool { return c.works() == want }
 			patience := time.Duration(0)

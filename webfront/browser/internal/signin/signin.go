@@ -45,6 +45,9 @@ type Config struct {
 	CheckSignOn func(context.Context, *chat.SignedIn) error
 	// CheckCapacity refuses a user for whom the node has no room.
 	CheckCapacity func(event.Principal) error
+
+	// CheckLeaver refuses a person with a role whom a closed pool must not admit either. It may be nil.
+	CheckLeaver func(*chat.State, event.Principal) error
 }
 
 // Service signs browsers and bots in on one node.

@@ -74,6 +74,14 @@ func (s *Service) startOnce(
 	return nil
 }
 
+// CheckOpen refuses a new sign-in of a user whom a closed pool does not admit.
+func (s *Service) CheckOpen(st *chat.State, user event.Principal) error {
+	if err := st.CheckOpen(user); err != nil || s.cfg.CheckLeaver == nil {
+		return err
+	}
+	return s.cfg.CheckLeaver(st, user)
+}
+
 // begin completes and stores a sign-in of a user who was identified against the state st, and returns its ticket.
 func (s *Service) begin(
 	r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn, id event.CommandID,
@@ -83,7 +91,7 @@ func (s *Service) begin(
 		s.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
 		return t, notEnabled(st, user)
 	}
-	if err := st.CheckOpen(user); err != nil {
+	if err := s.CheckOpen(st, user); err != nil {
 		return t, err
 	}
 	if err := s.checkAuthority(r, user, in); err != nil {
