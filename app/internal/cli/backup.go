@@ -63,8 +63,18 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		if identity != "" && len(recipients) == 0 {
 			return shell.Usagef("backup create: --identity only opens what the pool sends; also give --recipient")
 		}
-		if passphrase == "" && len(recipients) == 0 && len(data) == 0 {
+		if passphrase == "" && len(recipients) == 0 {
+			node, err := a.configWithBackupKey(data)
+			if err != nil {
+				return fmt.Errorf("backup create: %w", err)
+			}
 			passphrase = a.poolFile(pooldir.PassphraseFile)
+			if node != nil {
+				passphrase, recipients = node.Backup.PassphraseFile, node.Backup.Recipients
+				if keyFile == "" && isPresent(node.SigningKey) {
+					keyFile = node.SigningKey
+				}
+			}
 		}
 		if fullEvery != "" {
 			var err error

@@ -20,8 +20,8 @@ func regulated(f Facts, out *findings) {
 		out.ok("retention", "all categories have a minimum retention of %s or more, and new ones get it", period)
 	} else { // an administrator has confirmed each, or they are older than the default
 		*out = append(*out, Finding{Check: "retention", OK: true, Advice: true, Text: fmt.Sprintf(
-			"new categories get a minimum retention of %s, but existing ones have less (%d), so their messages can "+
-				"be erased earlier: `parley retention get` lists them", period, r.ShorterCategories)})
+			"new categories get a minimum retention of %s, but messages can be erased earlier in %s: "+
+				"see `parley retention get`", period, countCategories(r.ShorterCategories))})
 	}
 	if r.ApprovalsOn {
 		out.ok("approvals", "four-eyes approval is on")
@@ -54,6 +54,14 @@ func archiveOffDataDisk(f Facts, r *adminapi.Regulated, out *findings) {
 		out.ok("archive", "each category has an archive feed to a place off the data's disk")
 		return
 	}
-	out.bad("archive", "", "categories have no archive off the data's disk (%d), so one failure can take both: "+
-		"add a feed to a share or to WORM storage, as in `parley manual compliance/archiving`", lacking)
+	out.bad("archive", "", "there is no archive off the data's disk for %s, so one failure can take both: "+
+		"add a feed to a share or to WORM storage, as in `parley manual compliance/archiving`",
+		countCategories(lacking))
+}
+
+func countCategories(n int) string {
+	if n == 1 {
+		return "1 category"
+	}
+	return fmt.Sprint(n, " categories")
 }
