@@ -148,7 +148,7 @@ func (c *comparison) classifyLeavers() (classes [][]*item, tooMany func(int) boo
 		}
 		active++
 		switch {
-		case !it.turnsOff():
+		case !it.turnsOff() || it.filtered != nil && it.filtered.Off:
 		case it.filtered != nil:
 			filtered = append(filtered, it)
 		case it.entry == nil:

@@ -306,7 +306,8 @@ func (x *trial) checkAccess(before *chat.State) {
 	}
 }
 
-// checkLeavers wants all leavers out whom no question about disabling names. An older copy may also lack people.
+// checkLeavers wants everybody out whose entry is disabled. Somebody who is missing may stay if a question about
+// disabling names them, or if the directory may be an older copy.
 func (x *trial) checkLeavers(before *chat.State, questions []question) {
 	for i, person := range x.people {
 		if _, enabled := reach(x.state, i); !enabled || person.there && !person.off {
@@ -316,7 +317,7 @@ func (x *trial) checkLeavers(before *chat.State, questions []question) {
 		excused := slices.ContainsFunc(questions, func(q question) bool {
 			names := slices.Contains(q.concerns, string(u.URI)) ||
 				slices.Contains(q.concerns, fmt.Sprintf("sip:p%d@test", person.name))
-			return q.topic == "disabled" && names || q.topic == "older copy" && !person.there
+			return !person.there && (q.topic == "disabled" && names || q.topic == "older copy")
 		})
 		if !excused {
 			x.Fatalf("leaver %d (%+v) may still chat", i, person)

@@ -194,6 +194,19 @@ func TestExplicitDisablingNeverWaits(t *testing.T) {
 	}
 }
 
+func TestExplicitDisablingNeverWaitsBehindAFilter(t *testing.T) {
+	b := newBank(t)
+	b.setFilter("(!(userAccountControl=514))")
+	b.change(func(c *content) {
+		for _, e := range six(c) {
+			disable(e)
+		}
+	})
+	if run := b.sync(); run.Disabled != 6 || b.joins(b.deals, "u0") {
+		t.Errorf("%+v", run)
+	}
+}
+
 // Many new accounts would make a mass disabling look small to the next sync.
 func TestNewcomersDoNotAnswerAQuestion(t *testing.T) {
 	b := newBank(t)
