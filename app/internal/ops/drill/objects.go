@@ -103,16 +103,24 @@ func (p *Pool) needAccounts(ctx context.Context, n int) error {
 		for i := range min(accountsAtOnce, n-len(p.users)) {
 			users = append(users, fmt.Sprintf("%s-%d@%s", p.name, len(p.users)+i+1, p.domain))
 		}
-		if err := p.importAccounts(ctx, users); err != nil {
-			return err
-		}
-		if err := p.api.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"policies", "grant"},
-			Body: adminapi.GrantPolicy{Users: users, Policy: new(p.policy())}, Patience: apiclient.ElectWithin}, nil); err != nil {
+		if err := p.makeAccounts(ctx, users); err != nil {
 			return err
 		}
 		p.users = append(p.users, users...)
 	}
 	return nil
+}
+
+// makeAccounts makes accounts that may chat, whatever the pool's own policies say.
+func (p *Pool) makeAccounts(ctx context.Context, users []string) error {
+	if err := p.importAccounts(ctx, users); err != nil {
+		return err
+	}
+	grant := apiclient.Request{
+		Method: http.MethodPost, Path: []string{"policies", "grant"}, Patience: apiclient.ElectWithin,
+		Body: adminapi.GrantPolicy{Users: users, Policy: new(p.policy())},
+	}
+	return p.api.Do(ctx, grant, nil)
 }
 
 // uninterrupted returns a context for a step that must not be left half done in a pool in use.

@@ -22,7 +22,12 @@ func (r *run) useProvider() (err error) {
 	if box.provider != nil {
 		return nil
 	}
-	if box.provider, err = startProvider(box.host(), r.pool.users[0], r.pool.password); err != nil {
+	// A single sign-on ends the account's password, which the crowd needs in this drill and in later ones.
+	user := r.pool.name + "-visitor@" + r.pool.domain
+	if err := r.pool.makeAccounts(r.ctx, []string{user}); err != nil {
+		return err
+	}
+	if box.provider, err = startProvider(box.host(), user, r.pool.password); err != nil {
 		return err
 	}
 	ca := filepath.Join(box.Dir(), "provider.pem")
