@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,7 +14,6 @@ import (
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
-	"parley/app/internal/lostchanges"
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -69,10 +67,8 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 		if err := a.reapplyLost(ctx, f, reapply, lost.Changes); err != nil {
 			return err
 		}
-		expectsHolds := reapply == reapplyProtections || reapply == reapplyAll
-		if expectsHolds && !body.KeepPaused && slices.ContainsFunc(lost.Changes, lostchanges.IsManualHold) {
-			return errors.New("the pool is not resumed, because automatic deletion could erase what a lost legal " +
-				"hold covers. Set that hold yourself, and resume with --reapply none. --keep-paused admits users now")
+		if err := checkManualProtections(reapply, body.KeepPaused, lost.Changes); err != nil {
+			return err
 		}
 	}
 	if !f.WhatIf && !f.Force && (!body.KeepPaused || body.ConfirmClock) && shell.Terminal(a.Stdin) {

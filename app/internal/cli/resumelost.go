@@ -12,6 +12,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/lostchanges"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
@@ -120,6 +121,21 @@ func (a *app) reapplyLost(ctx context.Context, f *shell.ChangeFlags, choice stri
 	case waiting > 0:
 		return fmt.Errorf("the pool is not resumed, because a second administrator must approve %s. "+
 			"Then repeat this command", plain.Count(waiting, "lost change"))
+	}
+	return nil
+}
+
+// checkManualProtections refuses to go on if the caller has asked for all protections, and one needs their hand.
+func checkManualProtections(choice string, keepPaused bool, lost []adminapi.LostChange) error {
+	const remedy = "Make the changes that say \"Do this yourself\", and resume with --reapply none"
+	switch {
+	case choice != reapplyProtections && choice != reapplyAll:
+	case slices.ContainsFunc(lost, lostchanges.LeavesAccessOpen):
+		return errors.New("the pool is not resumed, because users could read what a lost information barrier or " +
+			"removal of members keeps from them. " + remedy)
+	case !keepPaused && slices.ContainsFunc(lost, lostchanges.EndangersMessages):
+		return errors.New("the pool is not resumed, because automatic deletion could erase what a lost legal hold " +
+			"or retention keeps. " + remedy + ". --keep-paused admits users now")
 	}
 	return nil
 }

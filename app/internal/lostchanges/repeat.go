@@ -49,9 +49,14 @@ const (
 var topicOrder = []string{topicHold, topicRetention, topicMember, topicBarrier, topicLeaver, topicRevocation,
 	topicPassword, topicSetting, adminapi.TopicErasure}
 
-// IsManualHold reports whether a lost change is a legal hold, or a part of one, that no request sets again.
-func IsManualHold(change adminapi.LostChange) bool {
-	return change.Topic == topicHold && change.Request == nil
+// EndangersMessages reports whether a lost change is a legal hold or a retention that no request sets again.
+func EndangersMessages(change adminapi.LostChange) bool {
+	return change.Request == nil && (change.Topic == topicHold || change.Topic == topicRetention)
+}
+
+// LeavesAccessOpen reports whether a lost change is a barrier or a removal of members that no request sets again.
+func LeavesAccessOpen(change adminapi.LostChange) bool {
+	return change.Request == nil && (change.Topic == topicBarrier || change.Topic == topicMember)
 }
 
 // A planner finds what lost events add up to. It plans what protects, shuts out or erases. A lost event that only
