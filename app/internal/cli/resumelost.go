@@ -130,9 +130,8 @@ func checkManualProtections(choice string, keepPaused bool, lost []adminapi.Lost
 	const remedy = "Make the changes that say \"Do this yourself\", and resume with --reapply none"
 	switch {
 	case choice != reapplyProtections && choice != reapplyAll:
-	case slices.ContainsFunc(lost, lostchanges.LeavesAccessOpen):
-		return errors.New("the pool is not resumed, because users could read what a lost information barrier or " +
-			"removal of members keeps from them. " + remedy)
+	case slices.ContainsFunc(lost, lostchanges.NeedsHandBeforeOpening):
+		return errors.New("the pool is not resumed, because a lost protection is not in force. " + remedy)
 	case !keepPaused && slices.ContainsFunc(lost, lostchanges.EndangersMessages):
 		return errors.New("the pool is not resumed, because automatic deletion could erase what a lost legal hold " +
 			"or retention keeps. " + remedy + ". --keep-paused admits users now")
@@ -160,9 +159,12 @@ func (a *app) chooseLost(choice string, lost []adminapi.LostChange) (chosen []ad
 	case reapplyNone:
 		return nil, nil
 	case reapplyProtections:
+		for _, change := range erasures {
+			a.Say("not applied without --reapply all: %s", plain.Line(change.What))
+		}
 		return protections, nil
 	case reapplyAll:
-		return append(protections, erasures...), nil
+		return append(erasures, protections...), nil
 	}
 	ask := func(question string, count int) error {
 		return a.Confirm(&shell.ChangeFlags{}, fmt.Sprintf(question, plain.Count(count, "lost change")))
@@ -171,7 +173,7 @@ func (a *app) chooseLost(choice string, lost []adminapi.LostChange) (chosen []ad
 		chosen = protections
 	}
 	if len(erasures) > 0 && ask("Repeat the erasures too (%s)? That cannot be undone.", len(erasures)) == nil {
-		chosen = append(chosen, erasures...)
+		chosen = append(erasures, chosen...)
 	}
 	if left := len(lost) - len(chosen); left > 0 {
 		err = ask("Go on without %s?", left)

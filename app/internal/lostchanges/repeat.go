@@ -43,20 +43,22 @@ const (
 	topicRevocation = "revocation"
 	topicPassword   = "password"
 	topicSetting    = "setting"
+	topicHidden     = "hidden message"
 )
 
-// topicOrder puts holds before erasures, and removals of members before the barriers that would freeze their rooms.
-var topicOrder = []string{topicHold, topicRetention, topicMember, topicBarrier, topicLeaver, topicRevocation,
-	topicPassword, topicSetting, adminapi.TopicErasure}
+// topicOrder puts removals of members before the barriers that would freeze their rooms. Erasures come first, because a
+// legal hold would refuse them. During the pause they only hide, so the holds that follow still keep the texts.
+var topicOrder = []string{adminapi.TopicErasure, topicHold, topicRetention, topicHidden, topicMember, topicBarrier,
+	topicLeaver, topicRevocation, topicPassword, topicSetting}
 
 // EndangersMessages reports whether a lost change is a legal hold or a retention that no request sets again.
 func EndangersMessages(change adminapi.LostChange) bool {
 	return change.Request == nil && (change.Topic == topicHold || change.Topic == topicRetention)
 }
 
-// LeavesAccessOpen reports whether a lost change is a barrier or a removal of members that no request sets again.
-func LeavesAccessOpen(change adminapi.LostChange) bool {
-	return change.Request == nil && (change.Topic == topicBarrier || change.Topic == topicMember)
+// NeedsHandBeforeOpening reports whether a lost change is any other protection that no request sets again.
+func NeedsHandBeforeOpening(change adminapi.LostChange) bool {
+	return change.Request == nil && change.Topic != adminapi.TopicErasure && !EndangersMessages(change)
 }
 
 // A planner finds what lost events add up to. It plans what protects, shuts out or erases. A lost event that only
@@ -266,6 +268,16 @@ func (p *planner) addManual() {
 			list(topicRevocation, "replace the pool's signing key, and revoke the old one if it was stolen",
 				"the new key is not in the audit log")
 		}
+	case *event.ApprovalsSet:
+		list(topicSetting, "repeat the changes to four-eyes approval", notRebuilt)
+	case *event.FactorRuleSet:
+		list(topicSetting, "repeat the changes to who needs a second factor", notRebuilt)
+	case *event.PolicySet, *event.PolicyGranted:
+		list(topicSetting, "repeat the changes to the policies that say who may chat", notRebuilt)
+	case *event.ContentPolicySet:
+		list(topicSetting, "repeat the changes to content policies", notRebuilt)
+	case *event.SupervisionSet:
+		list(topicSetting, "repeat the changes to supervisions", notRebuilt)
 	default:
 		list(topicSetting, "repeat the changes of the kind "+v.Kind().String(), notRebuilt)
 	}

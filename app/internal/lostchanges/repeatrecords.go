@@ -118,7 +118,8 @@ func (p *planner) changeCategory(v *event.CategoryChanged) {
 		periods = append(periods, fmt.Sprintf("for %d days", lost.RetentionDays))
 	default:
 		what := fmt.Sprintf("shorten the retention of the category %q to %d days", present.Name, lost.RetentionDays)
-		p.planManual(shorter, topicRetention, what, "that erases messages, and the restore may be meant to undo it")
+		p.planManual(shorter, adminapi.TopicErasure, what,
+			"that erases messages, and the restore may be meant to undo it")
 	}
 	if lost.KeepDays > present.KeepDays {
 		body["keep_at_least_days"] = lost.KeepDays
@@ -143,11 +144,11 @@ func (p *planner) erase() {
 	if !exists {
 		return
 	}
-	message := func(action string, m event.MessageRef, body fields) {
+	message := func(action, topic string, m event.MessageRef, body fields) {
 		if m.Offset < p.restore { // a later one is lost anyway
 			body["id"] = m.MessageID
 			what := fmt.Sprintf("%s message %d of the room %q", action, m.MessageID, room.Info.Name)
-			p.plan(subject(action, room.ID, m.MessageID), adminapi.TopicErasure, what,
+			p.plan(subject(action, room.ID, m.MessageID), topic, what,
 				request(http.MethodPost, body, "rooms", string(room.ID), "messages", "remove"))
 		}
 	}
@@ -157,19 +158,22 @@ func (p *planner) erase() {
 	switch v := p.event.Event.(type) {
 	case *event.MessagesHidden:
 		for _, m := range v.Messages {
-			message("hide", m.MessageRef, fields{"hide": true})
+			if _, isRemoved := p.pending[subject("remove", room.ID, m.MessageID)]; isRemoved { // during a pause
+				continue
+			}
+			message("hide", topicHidden, m.MessageRef, fields{"hide": true})
 		}
 	case *event.MessagesRemoved:
 		for _, m := range v.Messages {
 			p.forget(subject("hide", room.ID, m.MessageID))
-			message("remove", m, fields{"remove": !v.Replaced})
+			message("remove", adminapi.TopicErasure, m, fields{"remove": !v.Replaced})
 		}
 		if v.Until != 0 {
 			wholeRoom(fmt.Sprintf("clear the room %q up to %s", room.Info.Name, inSeconds(v.Until)))
 		}
 	case *event.RemovalDeferred:
 		for _, m := range v.Messages {
-			message("remove", m, fields{"remove": true})
+			message("remove", adminapi.TopicErasure, m, fields{"remove": true})
 		}
 		if v.WithRoom {
 			wholeRoom(fmt.Sprintf("remove the room %q", room.Info.Name))

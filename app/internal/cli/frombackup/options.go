@@ -114,7 +114,7 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 	f.BoolVar(&o.noPasswords, "no-passwords", false,
 		"restore without the signing key of the old pool; passwords and second factors must then be replaced")
 	closed := f.VarPF(negatedBool{&o.open}, "closed", "",
-		"admit only administrators until 'parley pool resume' has applied the lost changes again")
+		"admit only people with a role until 'parley pool resume' has applied the lost changes again")
 	closed.NoOptDefVal = "true"
 	f.BoolVar(&o.Trial, "trial", false,
 		"make a copy for a rehearsal, which never writes outside its directory and cannot go live")

@@ -135,7 +135,7 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, lost *adminapi.LostChanges
 		sh.Say("* These tokens stay valid:\n    %s", strings.Join(r.ValidTokens, "\n    "))
 	}
 	if r.Closed {
-		sh.Say("* The pool admits only administrators and deletes nothing, until you run: parley pool resume")
+		sh.Say("* The pool admits only people with a role and deletes nothing, until you run: parley pool resume")
 	} else {
 		sh.Say("* Users are served as soon as the pool runs, with their rights as of the backup (--closed=false). " +
 			"The pool deletes nothing until you run: parley pool resume")
@@ -151,7 +151,7 @@ func sayTrialChecklist(sh *shell.Shell, r backup.Restored) {
 		sh.Say("* These categories refuse posts until you set their --archive-lag to 0: %s", strings.Join(names, ", "))
 	}
 	if r.Closed {
-		sh.Say("* The copy is closed: it admits only administrators until `parley pool resume`")
+		sh.Say("* The copy is closed: it admits only people with a role until `parley pool resume`")
 	}
 	sh.Say("* The copy has all messages, and the passwords and rights of %s. Delete it after the rehearsal", r.At)
 }

@@ -23,7 +23,7 @@ type regulation struct {
 
 func (r *regulation) addTo(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.BoolVar(&r.on, "regulated", false, "let nobody erase before --keep; roles need a second factor")
+	f.BoolVar(&r.on, "regulated", false, "set a minimum retention, and a second factor for roles")
 	f.StringVar(&r.keep, "keep", "", "minimum retention `PERIOD` for --regulated, such as 7y")
 }
 

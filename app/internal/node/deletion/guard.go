@@ -157,7 +157,7 @@ func describePauses(s *chat.State) string {
 	}
 	text := strings.Join(causes, "; ") + ". Then run `parley pool resume`; --what-if shows what is due"
 	if s.Closed() {
-		text += ". Until then the pool is closed, and admits only administrators"
+		text += ". Until then the pool is closed, and admits only people with a role"
 	}
 	return text
 }
