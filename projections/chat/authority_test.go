@@ -7,6 +7,7 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
+	"parley/projections/chat/directory"
 )
 
 func signOnAs(subject string, id uint64) *SignIn {
@@ -70,6 +71,20 @@ func TestCredentialsFollowTheAuthorityOfTheirAccount(t *testing.T) {
 	o.must(admin, &UnbindAccount{User: user("cat")})
 	o.wantCredentials("as a local account again", "cat", all)
 	o.must(admin, o.password("cat"))
+}
+
+// All accounts are unbound when the provider gives new ids, also those of its leavers.
+func TestUnbindingRevivesNoCredential(t *testing.T) {
+	o := newOffice(t)
+	o.must(admin, o.password("cat"))
+	o.must(as("cat"), tokenSignIn(1))
+	o.must(as("cat"), signOnAs("7", 2))
+	o.must(admin, &UnbindAccount{User: user("cat")})
+	o.checkRows()
+	account, _ := o.s.User(user("cat"))
+	if left := slices.Collect(o.s.SignIns(user("cat"))); len(left) > 0 || !directory.NoSecret(&account.Secret) {
+		t.Errorf("the account keeps %+v and %+v", left, account.Secret)
+	}
 }
 
 func TestUpgradeNamesWhoLosesAWayIn(t *testing.T) {

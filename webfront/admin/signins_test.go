@@ -80,8 +80,6 @@ func TestSignIns(t *testing.T) {
 	if u := want[objects.User](f, 200, "GET", "/users/zoe", ""); u.OIDCIssuer != "https://login.test" || u.OIDCSubject != "7" {
 		t.Errorf("bound: %+v", u)
 	}
-	want[adminapi.Unbound](f, 200, "DELETE", "/users/zoe/binding", "")
-	f.refused(404, chat.CodeNotFound, "DELETE", "/users/zoe/binding", "")
 	want[adminapi.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins?id="+string(chat.SignInIDOf(2)), "")
 	if got := fmt.Sprint(doors()); got != "[admin]" {
 		t.Errorf("left: %s", got)
@@ -92,6 +90,8 @@ func TestSignIns(t *testing.T) {
 	if dump := f.do("GET", "/log/events?user=zoe", "").Body.String(); strings.Count(dump, `"kind":"signed_in"`) != 3 || strings.Count(dump, `"kind":"signed_out"`) != 3 {
 		t.Errorf("the log has of zoe:\n%s", dump)
 	}
+	want[adminapi.Unbound](f, 200, "DELETE", "/users/zoe/binding", "")
+	f.refused(404, chat.CodeNotFound, "DELETE", "/users/zoe/binding", "")
 }
 
 // A change is refused if the caller's access has ended since the request was admitted.

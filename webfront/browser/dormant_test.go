@@ -145,6 +145,7 @@ func TestLastPush(t *testing.T) {
 		"its own sign-out": {func(_ *ssoHouse, phone *tab) { phone.ask("DELETE", "/session", nil, nil, 204) }, false},
 		"a new sign-in": {func(h *ssoHouse, phone *tab) {
 			h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
+			h.setPassword(t, "alice", "secret alice", false)
 			phone.signIn("alice").ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
 		}, false},
 		"another device": {func(h *ssoHouse, phone *tab) {

@@ -390,7 +390,7 @@ func TestProviderBinds(t *testing.T) {
 	h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401) // although its provider is gone
 	h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
 	first.ask("GET", "/me", nil, nil, 401)
-	h.tab(t).signIn("alice")
+	h.tab(t).ask("POST", "/session", Credentials{"alice", "secret alice"}, nil, 401)
 	if _, o := visit(other, "8"); o.Me == nil {
 		t.Errorf("after the binding was undone: %+v", o)
 	}

@@ -122,16 +122,16 @@ func (w *world) compareEndedSignOn(p *person, browser *pooltest.Client) {
 	}
 	w.compareSignOnWithList(p, browser)
 	account := w.signOnAccountOf(p.name)
-	isRefused := account.Subject != "" && !w.isUpgrading()
+	isRefused := !w.isUpgrading() // or the password has ended with the binding
 	again := w.watched(w.pool.Browser(w.nodeOf(p)), p).SignIn(p.name, pooltest.Password)
 	if me := p.browser.Do("GET /me"); me.OK() == isRefused || again.OK() == isRefused ||
-		account.PasswordRefused != isRefused {
+		account.PasswordRefused != (isRefused && account.Subject != "") {
 		w.report(signOnOracle, passwordOutlives, "%s has %+v, and gets %v and %v", p, account, me, again)
 	}
 	if account.Subject != "" {
 		w.send(w.admin(), "DELETE /users/%s/binding", p.name)
 	}
-	w.send(w.admin(), "DELETE /users/%s/sign-ins", p.name)
+	w.sendWithPreview(`PATCH /users/%s {"password":%q}`, p.name, pooltest.Password)
 	w.signedOut(p)
 }
 

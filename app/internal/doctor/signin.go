@@ -75,7 +75,8 @@ func singleSignOn(f Facts, out *findings) {
 	}
 	if len(sso.LockedOut) > 0 {
 		out.bad("sign-in", "", "these people cannot sign in, because they are bound to a single sign-on provider that "+
-			"the pool does not use: %s. Disable the leavers, and run `parley user unbind ADDRESS` for the others",
+			"the pool does not use: %s. Disable the leavers. For the others, run `parley user unbind ADDRESS`, "+
+			"and send a password link",
 			adminapi.FirstNames(sso.LockedOut, names, len(sso.LockedOut)))
 	}
 	if len(sso.UnmatchedValues) > 0 {

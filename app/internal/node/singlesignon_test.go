@@ -274,8 +274,10 @@ func TestSingleSignOnOnly(t *testing.T) {
 	ann.want(401, "POST", browser.Prefix+"/session", credentials)
 	ann.do(&chat.UnbindAccount{User: ann.account()})
 	until(t, "the end of the binding", func() bool { return !ann.views.State().DependsOnProvider(ann.account()) })
-	wantTokens(200)
-	ann.want(200, "POST", browser.Prefix+"/session", credentials)
+	if ann.works("Bot token") {
+		t.Error("the end of the binding has revived a token")
+	}
+	ann.want(401, "POST", browser.Prefix+"/session", credentials)
 }
 
 func TestDormantSignOnShowsTheStatusWithoutALeader(t *testing.T) {

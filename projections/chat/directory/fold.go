@@ -80,6 +80,17 @@ func (u *User) notePasswordChange(old *User) {
 	}
 }
 
+// DropPassword deletes the password of an account, if there is one.
+func (d *Directory) DropPassword(save table.Saver, user event.Principal) error {
+	old := d.User(user)
+	if old == nil || NoSecret(&old.Secret) {
+		return nil
+	}
+	u := *old
+	u.Secret = event.Secret{}
+	return d.putUser(save, old, u)
+}
+
 // NoSecret reports whether a secret is empty.
 func NoSecret(s *event.Secret) bool {
 	return len(s.HA1SHA256) == 0 && len(s.HA1MD5) == 0 && len(s.Sealed) == 0

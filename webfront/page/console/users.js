@@ -181,8 +181,8 @@ function describePassword(u) {
 function password(u) {
   const unbind = async () => {
     const note =
-      "Their sign-ins through the service end. Until the next one binds the account again, " +
-      "an earlier password and their tokens work without the service.";
+      "Their sign-ins, tokens, device passwords and any earlier password end. " +
+      "The next single sign-on binds the account again.";
     finish(
       await change({
         method: "DELETE",

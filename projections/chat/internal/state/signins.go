@@ -171,6 +171,9 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 		s.bind(save, &Binding{User: v.User, Issuer: v.Issuer, Subject: v.Subject, Since: e.At})
 	case *event.AccountUnbound:
 		s.unbind(save, v.User)
+		if s.Uses(event.Format08) {
+			return s.Dir.DropPassword(save, v.User)
+		}
 	case *event.SignInConfirmed:
 		s.signInConfirmed(v, e.At, save)
 	case *event.DevicePasswordIssued:

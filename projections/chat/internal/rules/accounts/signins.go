@@ -71,7 +71,8 @@ type RecordRefusedSignIns struct {
 	Attempts    []event.Attempts `wire:"3"`
 }
 
-// UnbindAccount undoes the binding of an account, and ends its sign-ins through OpenID Connect.
+// UnbindAccount undoes the binding of an account. Its password, sign-ins and tokens end, because the provider may have
+// refused their owner. Before format 0.8, only the sign-ins through OpenID Connect end.
 type UnbindAccount struct {
 	User event.Principal `wire:"1"`
 }
@@ -268,6 +269,10 @@ func (d Decider) UnbindAccount(c *UnbindAccount) (rules.Decision, error) {
 			c.User.Address()).About(c.User)
 	}
 	out, err := d.One("", &event.AccountUnbound{User: c.User}, rules.Result{})
+	if d.State.Uses(event.Format08) {
+		out.Events = append(out.Events, d.Draft("", &event.SignedOut{User: c.User, Reason: event.SignOutUnbound}))
+		return out, err
+	}
 	for x := range d.State.SignIns(c.User) {
 		if x.Door == event.DoorProvider || x.NeedsProvider {
 			out.Events = d.endSignIn(out.Events, &x, event.SignOutUnbound)
