@@ -439,7 +439,8 @@ type SubscribePush = accounts.SubscribePush
 // since. Another one is a conflict, so an older read never undoes a newer one, whichever node has made it.
 type SyncDirectory = accounts.SyncDirectory
 
-// UnbindAccount undoes the binding of an account, and ends its sign-ins through OpenID Connect.
+// UnbindAccount undoes the binding of an account. Its password, sign-ins and tokens end, because the provider may have
+// refused their owner. Before format 0.8, only the sign-ins through OpenID Connect end.
 type UnbindAccount = accounts.UnbindAccount
 
 // ArchivingFeed is the feed that does what the compliance configuration of the pool says.

@@ -18039,7 +18039,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it
+      summary: Undo the binding of an account to single sign-on, and end its password, sign-ins and tokens
       tags:
         - Users
       x-right: user.change
