@@ -14,8 +14,7 @@ import (
 	"parley/app/internal/pooldir"
 )
 
-// readBackupOptions returns the options for reading the backup, with the old server's keys if none were given. end is
-// where the backup ends. It is zero if the backup is empty.
+// readBackupOptions returns the options for reading the backup, with the old server's keys if none were given.
 func (r *replacement) readBackupOptions(ctx context.Context, o *options) (restoring backup.Restoring, err error) {
 	if restoring, err = o.restore.Read(); err != nil {
 		return restoring, err

@@ -169,7 +169,7 @@ export const words = {
   "Send this request to an administrator": "أرسل هذا الطلب إلى المسؤول",
   "Last day of access": "آخر يوم للوصول",
   "{0} has no guest access. An administrator must send an invitation.": "ليس لدى {0} وصول ضيف. يجب أن يرسل أحد المسؤولين دعوة.",
-  "Without a date, a present guest keeps theirs.": "بدون تاريخ، يحتفظ الضيف الحالي بتاريخه.",
+  "Without a date, an existing guest keeps theirs.": "بدون تاريخ، يحتفظ الضيف الحالي بتاريخه.",
   "Invite them, and change the end of their access?": "هل تريد دعوتهم وتغيير نهاية وصولهم؟",
   "Your access as a guest has ended.": "انتهى وصولك بصفتك ضيفًا.",
   "Invite as guests": "دعوة كضيوف",

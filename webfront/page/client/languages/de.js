@@ -169,7 +169,7 @@ export const words = {
   "Send this request to an administrator": "Senden Sie diesen Antrag an die Administration",
   "Last day of access": "Letzter Tag des Zugangs",
   "{0} has no guest access. An administrator must send an invitation.": "{0} hat keinen Gastzugang. Die Administration muss eine Einladung senden.",
-  "Without a date, a present guest keeps theirs.": "Ohne Datum behält ein bestehender Gast das bisherige.",
+  "Without a date, an existing guest keeps theirs.": "Ohne Datum behält ein bestehender Gast das bisherige.",
   "Invite them, and change the end of their access?": "Einladen und das Ende des Zugangs ändern?",
   "Your access as a guest has ended.": "Ihr Zugang als Gast ist beendet.",
   "Invite as guests": "Als Gäste einladen",

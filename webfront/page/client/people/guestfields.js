@@ -55,7 +55,7 @@ export function guestFields(rooms, terms) {
   until.required = false;
   until.setAttribute("aria-describedby", "guest-until-help");
   const untilField = labelled(say("Last day of access"), until);
-  untilField.append(el("small", { id: "guest-until-help" }, say("Without a date, a present guest keeps theirs.")));
+  untilField.append(el("small", { id: "guest-until-help" }, say("Without a date, an existing guest keeps theirs.")));
   const choice = el("label", { class: "check", hidden: rooms.length === 0 }, asGuests, say("Invite as guests"));
   const details = [labelled(say("Room"), room), untilField];
   const showDetails = () => {
