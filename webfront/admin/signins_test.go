@@ -81,13 +81,14 @@ func TestSignIns(t *testing.T) {
 		t.Errorf("bound: %+v", u)
 	}
 	want[adminapi.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins?id="+string(chat.SignInIDOf(2)), "")
-	if got := fmt.Sprint(doors()); got != "[admin]" {
+	if got := fmt.Sprint(doors()); got != "[provider admin]" {
 		t.Errorf("left: %s", got)
 	}
 	want[adminapi.Self](f, 200, "GET", "/self", "", as(token)...)
 	want[adminapi.SignedOut](f, 200, "DELETE", "/users/zoe/sign-ins", "")
 	f.refused(401, adminapi.CodeUnauthenticated, "GET", "/self", "", as(token)...)
-	if dump := f.do("GET", "/log/events?user=zoe", "").Body.String(); strings.Count(dump, `"kind":"signed_in"`) != 3 || strings.Count(dump, `"kind":"signed_out"`) != 3 {
+	if dump := f.do("GET", "/log/events?user=zoe", "").Body.String(); strings.Count(dump, `"kind":"signed_in"`) != 3 ||
+		strings.Count(dump, `"kind":"signed_out"`) != 2 {
 		t.Errorf("the log has of zoe:\n%s", dump)
 	}
 	want[adminapi.Unbound](f, 200, "DELETE", "/users/zoe/binding", "")

@@ -252,7 +252,7 @@ func TestTokenOfAPersonFollowsTheProvider(t *testing.T) {
 	}
 	sure(io.ReadAll(stream)) // it ends
 	h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
-	send("GET", "/rooms", bearer, 403)
+	send("GET", "/rooms", bearer, 401)
 }
 
 func TestRestoreEndsSingleSignOnsAtOnce(t *testing.T) {

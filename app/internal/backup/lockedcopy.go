@@ -91,7 +91,7 @@ func unlockCopy(key *Key, get func(io.Writer) error, w io.Writer) error {
 	in := copying(get)
 	err := decryptCopy(key, bufio.NewReader(untilError{in}), w)
 	stopped := errors.New("the copy is no longer read")
-	in.pipe.CloseWithError(stopped) //nolint:errcheck // it returns none
+	in.pipe.CloseWithError(stopped)
 	failed := <-in.copied
 	in.relay.Resume()
 	if failed != nil && !errors.Is(failed, stopped) { // it is why the copy ends early

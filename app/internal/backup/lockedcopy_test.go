@@ -30,7 +30,7 @@ func TestCopyOfAPoolWithAKeyIsEncrypted(t *testing.T) {
 		}
 		return k
 	}
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

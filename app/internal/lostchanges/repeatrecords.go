@@ -158,14 +158,13 @@ func (p *planner) erase() {
 	switch v := p.event.Event.(type) {
 	case *event.MessagesHidden:
 		for _, m := range v.Messages {
-			if _, isRemoved := p.pending[subject("remove", room.ID, m.MessageID)]; isRemoved { // during a pause
-				continue
+			_, isDeferred := p.pending[subject("remove", room.ID, m.MessageID)]
+			if !isDeferred && !isByNode(p.event) { // otherwise it is the first step of an erasure
+				message("hide", topicHidden, m.MessageRef, fields{"hide": true})
 			}
-			message("hide", topicHidden, m.MessageRef, fields{"hide": true})
 		}
 	case *event.MessagesRemoved:
 		for _, m := range v.Messages {
-			p.forget(subject("hide", room.ID, m.MessageID))
 			message("remove", adminapi.TopicErasure, m, fields{"remove": !v.Replaced})
 		}
 		if v.Until != 0 {

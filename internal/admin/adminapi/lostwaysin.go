@@ -19,8 +19,8 @@ func LostWaysIn(s *chat.State, now event.Time) (all []LostWayIn) {
 		}
 	}
 	lost := s.WaysInLostByUpgrade(now)
-	add("refuses the parley passwords of these people, who use single sign-on or their directory password instead, "+
-		"and device passwords for SIP", lost.Password)
+	add("refuses the parley passwords of these people, who then need single sign-on or their directory password, and "+
+		"for SIP a device password", lost.Password)
 	add("lets the tokens, SIP devices, directory passwords and Kerberos tickets of these people work only while "+
 		"they have a valid single sign-on", lost.NeedSignOn)
 	add("suspends the tokens of these accounts, unless you declare each with `parley user set ADDRESS --bot`",

@@ -498,8 +498,8 @@ func directory() []Verb {
 			Short: "Undo the binding of an account to a user of the single sign-on (OIDC) provider",
 			Long: "The first single sign-on binds an account to that user of the provider; " +
 				"`parley user get` shows to whom. This command\n" +
-				"ends the account's sign-ins through the provider. Until the next one binds it again, an earlier\n" +
-				"password and the account's tokens work without the provider.",
+				"ends the account's sign-ins, tokens and earlier password. Before `parley pool upgrade finish`, it\n" +
+				"ends only the single sign-ons.",
 			Method: http.MethodDelete, Path: "/users/{}/binding", Right: roles.UserChange, Done: "{user} is no longer bound (event {offset})"})
 	out = append(out, object{word: "group", noun: "group", arg: "GROUP", find: "name, GUID, group:GUID or distinguished name", path: "/groups", nameKey: "name", nameFlag: "name",
 		read: roles.UserRead, create: roles.UserChange,

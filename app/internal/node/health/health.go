@@ -93,7 +93,7 @@ func (c *Secrets) Problem(s *chat.State, vault *passwords.Vault) error {
 
 // Provider reports a sign-in service that does not answer, or that refuses the pool's own credentials.
 func Provider(p *provider.Provider) error {
-	const signedIn = "users who are signed in go on for oidc.outage_grace, and passwords work without oidc.only"
+	const signedIn = "users who are signed in go on for oidc.outage_grace"
 	if !p.Asked() {
 		return ops.Unchecked("the first question has no answer yet")
 	}

@@ -115,8 +115,8 @@ func (x *Executor) Continue(ctx context.Context) error {
 }
 
 func (x *Executor) executeIfDue(ctx context.Context, ordered event.Offset, execute func() (pending, error)) error {
-	if ctx.Err() != nil {
-		return nil
+	if err := ctx.Err(); err != nil {
+		return err
 	}
 	if left, known := x.executed[ordered]; known {
 		if due, err := left.isDue(ctx, x.Finder, x.State()); !due || err != nil {
