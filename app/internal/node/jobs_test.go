@@ -20,6 +20,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/compliance/adaptertest"
 	"parley/internal/base/jobs"
+	"parley/internal/storage/destination"
 	"parley/internal/storage/s3/s3test"
 	"parley/internal/testutil/manual"
 	"parley/log/event"
@@ -119,6 +120,19 @@ func keepFilesInBucket(t *testing.T, c *config.Config) {
 	}
 }
 
+func markBucketOfFiles(t *testing.T, n *Node) {
+	bucket, err := n.cfg.Files.S3.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	place := destination.Place{Bucket: bucket}
+	until(t, "the pool has a directory in the bucket", func() bool {
+		place.Dir, err = n.views.Files.Rows.Pool()
+		return err == nil
+	})
+	mark(t, place)
+}
+
 func TestEveryJobRunsOnceAfterDrainsAndElections(t *testing.T) {
 	t.Parallel()
 	x, s := poolWithAllJobs(t, 3)
@@ -147,6 +161,7 @@ func TestEveryFailingJobShowsInHealth(t *testing.T) {
 	x, s := poolWithAllJobs(t, 1)
 	keepFilesInBucket(t, &x.cfg[0])
 	x.start()
+	markBucketOfFiles(t, x.nodes[0]) // or the check of files reports the missing mark instead
 	close(s.fail)
 	checks := x.nodes[0].checks()
 	for _, job := range s.rows {
