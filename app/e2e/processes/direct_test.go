@@ -36,7 +36,7 @@ func TestDirectMessagesSurviveTheRecipientsNode(t *testing.T) {
 	write := func(count int) {
 		for range count {
 			text := fmt.Sprintf("order %d.", len(written)+1)
-			answer := writer.Do(siptest.Request{Method: "MESSAGE", URI: "sip:bob@contoso.test",
+			answer := writer.DoWithCredentials(siptest.Request{Method: "MESSAGE", URI: "sip:bob@contoso.test",
 				Headers: []string{"Content-Type: text/plain"}, Body: []byte(text)})
 			if answer == nil || answer.Status() != 200 {
 				t.Fatalf("%s: %v, %v", text, answer, writer.Err())

@@ -205,7 +205,7 @@ func changeDeviceSettings(w *world) {
 	} {
 		self := pooltest.UserAddress(d.owner.name)
 		d.ClearErr()
-		answer := d.Do(siptest.Request{
+		answer := d.DoWithCredentials(siptest.Request{
 			Method: "SERVICE", URI: self, Headers: []string{"Content-Type: application/msrtc-category-publish+xml"},
 			Body: fmt.Appendf(nil, `<publish xmlns="http://schemas.microsoft.com/2006/09/sip/rich-presence">`+
 				`<publications uri=%q><publication instance="1" container="2" %s</publication>`+

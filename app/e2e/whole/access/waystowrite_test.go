@@ -191,7 +191,7 @@ func (c *clients) softphoneWaysToWrite() []wayToWrite {
 				r.Headers = []string{"Content-Type: application/sdp", "Contact: <sip:pc>", firstMessage}
 				r.Body = []byte(offer)
 			}
-			return acceptedBySIP(c.softphone.Do(r))
+			return acceptedBySIP(c.softphone.DoWithCredentials(r))
 		}
 		return wayToWrite{route: "SIP " + method, field: to, warns: true, send: send}
 	}

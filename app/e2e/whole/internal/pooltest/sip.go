@@ -77,7 +77,7 @@ func (d *Device) Try(command string, data *xccos.Data) *xccos.Item {
 // Message sends an instant message as a softphone does, and returns the SIP status, or 0 if there was no answer.
 func (d *Device) Message(to, text string) int {
 	d.ClearErr()
-	answer := d.Do(siptest.Request{
+	answer := d.DoWithCredentials(siptest.Request{
 		Method: "MESSAGE", URI: to, Headers: []string{"Content-Type: text/plain"}, Body: []byte(text),
 	})
 	if answer == nil {
