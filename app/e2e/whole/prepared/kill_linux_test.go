@@ -98,7 +98,7 @@ func (d *disaster) share(t *testing.T, author *pooltest.Client, number int) shar
 }
 
 func (d *disaster) restoreOptions(more ...string) []string {
-	return append(more, "--json", "--signing-key", filepath.Join(d.pool.Dir, "pool.key"))
+	return append(more, "--json", "--closed=false", "--signing-key", filepath.Join(d.pool.Dir, "pool.key"))
 }
 
 func (d *disaster) prepareCommand(dir string) []string {
