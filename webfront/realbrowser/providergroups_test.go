@@ -77,7 +77,7 @@ func followGroups(t *testing.T, program providerProgram) {
 	readsOnly("banking")
 	ann.postInOpenRoom("as a banker")
 	s.pool.until("the end of the supervision to wait", waits)
-	s.pool.verb(t, "user", "accept-groups", "ann")
+	s.pool.verb(t, "user", "accept-groups", "ann", "--force")
 	s.pool.until("nothing to wait", func() bool { return !waits() })
 
 	s.setGroups()
